@@ -5,12 +5,14 @@
  */
 
 import type { ServerId } from "../../../../kernel/index.ts";
+import { randomIntegers } from "../../../../lib/tables/random-numbers.ts";
 import { type Bounds, serverNames } from "../../model/bounds.ts";
 import { realKernel } from "../../model/kernel.ts";
 import type { PropertySelection } from "../../model/property-selection.ts";
 import { type Action, enabledActions } from "../../model/world.ts";
 import { dividedCore } from "./live-quorum.ts";
 import { checkLiveness } from "./liveness.ts";
+import { overlap } from "./overlap.ts";
 import { forwardRead, overtakeWrite, readAtNewLeader, readPreludes } from "./server-tactics.ts";
 import { act, type Simulation, startSimulation } from "./simulate.ts";
 import {
@@ -107,6 +109,7 @@ export const tacticNames = [
   "miss-change",
   "forward-read",
   "overtake-write",
+  "overlap",
 ] as const;
 export type TacticName = (typeof tacticNames)[number];
 
@@ -161,8 +164,13 @@ export function simulate(
 export function playChoices(run: Simulation, { choices, weights }: Plan): void {
   for (const [kind, which] of choices) {
     if (run.violation !== null) return;
-    const tactics = tacticsFor(run, kindFor(weights, kind));
-    tactics[which % tactics.length]?.(run);
+    const name = kindFor(weights, kind);
+    // Overlaps are too many to list, so the number is a seed.
+    if (name === "overlap") overlap(run, randomIntegers(which));
+    else {
+      const tactics = tacticsFor(run, name);
+      tactics[which % tactics.length]?.(run);
+    }
   }
 }
 

@@ -64,6 +64,7 @@ const WEIGHTS: Readonly<Record<TacticName, number>> = {
   "miss-change": 2,
   "forward-read": 5,
   "overtake-write": 3,
+  overlap: 8,
 };
 
 /** Most membership changes in one run. */
@@ -216,6 +217,16 @@ export const FOCUSES: readonly Focus[] = [
       crashes: UNBOUNDED,
       snapshots: UNBOUNDED,
       transfers: UNBOUNDED,
+    },
+  },
+  // Requests begin while others are under way.
+  {
+    tactics: ["elect", "overlap"],
+    bounds: {
+      reads: UNBOUNDED,
+      snapshots: UNBOUNDED,
+      transfers: UNBOUNDED,
+      disconnections: UNBOUNDED,
     },
   },
 ];

@@ -19,6 +19,7 @@ import { environmentStep } from "../../model/world.ts";
 import { type Prefix, type Start, startAfter } from "../../trace/prefix.ts";
 import { replay } from "../../trace/replay.ts";
 import type { Counterexample } from "../../trace/trace.ts";
+import { type Draw, oneOf } from "../adversary/draw.ts";
 import { UNBOUNDED } from "../adversary/plans.ts";
 import {
   allSituations,
@@ -31,7 +32,7 @@ import {
 import { shrink } from "../shrink.ts";
 import { shrinkRun } from "../testing/shrink-run.ts";
 import { type BranchPoint, BranchPoints } from "./branch-points.ts";
-import { type Draw, drawPlan, oneOf } from "./draw-plan.ts";
+import { drawPlan } from "./draw-plan.ts";
 import { play } from "./play.ts";
 
 /** Steps for each stage of shrinking. The user waits for them. */

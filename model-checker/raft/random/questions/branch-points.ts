@@ -9,7 +9,6 @@ import {
   configurationOf,
   isJoint,
   isMember,
-  isVoter,
   lastIndex,
   lastTerm,
   latestConfiguration,
@@ -19,7 +18,7 @@ import {
 import { awaitedTransfers, type KernelStep } from "../../../../spec/index.ts";
 import type { Action, World, WorldStep } from "../../model/world.ts";
 import type { Start } from "../../trace/prefix.ts";
-import { type Draw, oneOf } from "./draw-plan.ts";
+import { type Draw, oneOf } from "../adversary/draw.ts";
 
 /** The rarest of so many points is chosen. */
 const CANDIDATES = 8;
@@ -52,6 +51,7 @@ export class BranchPoints {
     const features = [
       ...eventFeatures(step),
       ...serverFeatures(step),
+      ...requestFeatures(step),
       ...clusterFeatures(step, world),
     ].filter((it) => it !== false);
     for (const [at, first] of features.entries()) {
@@ -100,21 +100,39 @@ function eventFeatures({ before, event, after, effects }: KernelStep): Features 
   ];
 }
 
-/** What is at work at the server after the step. */
-function serverFeatures({ config: { id }, after }: KernelStep): Features {
-  const { role, commitIndex, log } = after;
+/** The part of `id` in the latest members of `state`. */
+function partOf(state: State, id: ServerId): string {
+  const { voters, outgoingVoters, learners } = configurationOf(state);
+  if (outgoingVoters.length > 0 && voters.includes(id) !== outgoingVoters.includes(id)) {
+    return voters.includes(id) ? "incoming voter" : "outgoing voter";
+  }
+  return voters.includes(id) ? "voter" : learners.includes(id) ? "learner" : "no member";
+}
+
+/** What the server is after the step. */
+function serverFeatures({ config: { id }, before, after }: KernelStep): Features {
+  const [was, is] = [partOf(before, id), partOf(after, id)];
+  return [
+    after.role.kind,
+    is !== "voter" && is,
+    was !== is && `was ${was}`,
+    baseIndex(after.log) > 0 && "compacted",
+  ];
+}
+
+/** The requests that are under way at the server. Several at once are a feature of their own. */
+function requestFeatures({ after }: KernelStep): Features {
+  const { role, commitIndex } = after;
   const { configuration, index } = latestConfiguration(after);
   const leader = role.kind === "leader" && role;
-  return [
-    role.kind,
-    !isVoter(configuration, id) && (configuration.learners.includes(id) ? "learner" : "no member"),
-    isJoint(configuration) && "joint",
-    index > commitIndex && "uncommitted members",
-    baseIndex(log) > 0 && "compacted",
-    leader && leader.transferTo !== null && "hands over",
+  const underWay = [
+    isJoint(configuration) ? "joint" : index > commitIndex && "uncommitted members",
+    leader && leader.transferTo !== null && `hands over to ${partOf(after, leader.transferTo)}`,
     leader && (leader.reads.lease ? "lease" : leader.reads.round !== null && "reads"),
+    role.kind === "follower" && role.reads.length > 0 && "has forwarded a read",
     awaitedTransfers(after).length > 0 && "sends a snapshot",
-  ];
+  ].filter((it) => it !== false);
+  return [...underWay, underWay.length > 1 && underWay.join()];
 }
 
 /** Whether `state` has committed a change of members that leaves `id` out. */

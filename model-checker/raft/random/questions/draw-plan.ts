@@ -5,6 +5,7 @@
  */
 import { type Bounds, serverSettings } from "../../model/bounds.ts";
 import { type Plan, type TacticName, tacticNames } from "../adversary/adversary.ts";
+import { type Draw, oneOf } from "../adversary/draw.ts";
 import {
   CHANGES,
   changesOf,
@@ -15,9 +16,6 @@ import {
   UNBOUNDED,
   weightsOf,
 } from "../adversary/plans.ts";
-
-/** A random integer from 0 up to `below`, which is excluded. */
-export type Draw = (below: number) => number;
 
 const MOST_SERVERS = 9;
 
@@ -64,10 +62,6 @@ const SETTINGS: { readonly [Name in Setting]: readonly Required<Bounds>[Name][] 
   pairReads: [false, true],
   settings: ["same", "same", "same", "mixed"],
 };
-
-export function oneOf<T>(draw: Draw, values: readonly T[]): T {
-  return values[draw(values.length)] as T;
-}
 
 /**
  * A question often combines features that no focus does, such as a transfer during a change of

@@ -9,6 +9,8 @@ import { batchAt, commandAt, readNamed, serverNames } from "../../model/bounds.t
 import type { Process } from "../../model/process.ts";
 import { type Action, serverActionOf, type World } from "../../model/world.ts";
 import { CHOICE_RANGE, playChoices, tacticNames } from "../adversary/adversary.ts";
+import { type Draw, oneOf } from "../adversary/draw.ts";
+import { overlap } from "../adversary/overlap.ts";
 import { act, type Simulation } from "../adversary/simulate.ts";
 import { stabilize } from "../adversary/stabilize.ts";
 import {
@@ -22,7 +24,6 @@ import {
   leaders,
   stateOf,
 } from "../adversary/tactics.ts";
-import { type Draw, oneOf } from "./draw-plan.ts";
 
 /** The adversary's single actions come first. For those it lists all actions, which is slow. */
 const FIRST_TACTIC = tacticNames.indexOf("elect");
@@ -37,9 +38,11 @@ export function play(run: Simulation, draw: Draw, given: readonly number[], leng
   const weights = given.map((it, at) => (at < FIRST_TACTIC ? 0 : it));
   const plan = { bounds: run.world.bounds, weights, core: 0 };
   const singlesInTen = oneOf(draw, [0, 3, 7, 9, 10]);
+  const overlaps = draw(3) === 0;
   const end = run.actions.length + length;
   for (let i = 0; i < MOST_CHOICES && run.actions.length < end && run.violation === null; i++) {
-    if (draw(10) < singlesInTen) act(run, anyAction(run.world, lastActor(run), draw));
+    if (overlaps && leaders(run).length > 0 && draw(2) === 0) overlap(run, draw);
+    else if (draw(10) < singlesInTen) act(run, anyAction(run.world, lastActor(run), draw));
     else if (draw(5) === 0) takeOver(run, oneOf(draw, serverNames(plan.bounds)));
     else if (draw(12) === 0) duel(run, draw);
     else if (length >= CHANGE_LENGTH && draw(4) === 0) changeAndDisturb(run, draw);
