@@ -67,8 +67,8 @@ export const loops = {
   "forwardReadsAgain 1": ({ watch }: Scene, did: Deeds, loop: Loop<string>) => ({
     forwardIsDue: did.forwards || notYet(loop, (it) => it === watch.read.read),
   }),
-  "batchFrom 1": ({ config }: Scene, _: Deeds, { items, round, now }: Loop<[number, Entry]>) => {
-    const chars = charsIn(round, (k) => at(items, k)[1]);
+  "batchFrom 1": ({ config }: Scene, _: Deeds, { items, round, now }: Loop<Entry>) => {
+    const chars = charsIn(items, round);
     return {
       charsFit: !sumsAreExact() || round <= 1 || chars <= config.maxCharsPerMessage,
       charsAreSummed: !sumsAreExact() || now[0] === chars,

@@ -34,10 +34,10 @@ export function hasSoundLists(m: Message): boolean {
   );
 }
 
-/** The characters of the commands in `count` entries, each of which `entryOf` gives by its place. */
-export function charsIn(count: number, entryOf: (position: number) => Entry): number {
+/** The characters of the commands in the first `count` of `entries`. */
+export function charsIn(entries: readonly Entry[], count: number): number {
   return sum(0, count, (k) => {
-    const { payload } = entryOf(k);
+    const { payload } = at(entries, k);
     return payload.kind === "command" ? payload.command.length : 0;
   });
 }
@@ -83,7 +83,7 @@ export function effectDuties(scene: Scene, effect: Effect): Clauses {
       out?.kind !== "append-entries-request" ||
       out.entries.length <= 1 ||
       !sumsAreExact() ||
-      charsIn(out.entries.length, (k) => at(out.entries, k)) <= config.maxCharsPerMessage,
+      charsIn(out.entries, out.entries.length) <= config.maxCharsPerMessage,
     preVoteWasAskedFor:
       out?.kind !== "pre-vote-response" ||
       !out.voteGranted ||
