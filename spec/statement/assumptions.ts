@@ -152,7 +152,9 @@ export const ASSUMPTIONS_OF_PROGRESS = {
   connected:
     "Within one round, each message between the leader or candidate and another live server " +
     "arrives, including any write that it waits for. So does the report of each write, and of " +
-    "each transfer of a snapshot. A disk that hangs breaks this, and so does a failed transfer.",
+    "each transfer of a snapshot. A disk that hangs breaks this, and so does a failed transfer. " +
+    "Our portable server breaks it at each snapshot that it sends: it reports the transfer only " +
+    "after 4 rounds.",
   timeouts:
     "The heartbeat timer fires within one round. The election timers last at least 4 rounds, and " +
     "at most 8 with their random part and any promise for a lease. One that is running in round " +

@@ -20,7 +20,7 @@
  *   33 rounds, and the followers know that within 37, if the cluster is quiet: the live followers
  *   have acknowledged all earlier entries to this leader, and no further command comes. Otherwise
  *   the bound grows with the square of the entries that they have not acknowledged. Just after an
- *   election, those are the whole log.
+ *   election, those are the whole log, and the bound is of no use: 2.9 days at index 1,000.
  * - No server makes up a later term, a rival or a leader that would excuse it (`conduct.ts`).
  *
  * A round is a quarter of the election timeout: 100 ms with the default timing. "Within 8 rounds"

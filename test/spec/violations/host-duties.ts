@@ -362,6 +362,15 @@ export const HOST_DUTIES: readonly Duty[] = [
         ],
         FULL_REPLAY,
       ),
+      edit(
+        "lets a read see the next command, which it then undoes",
+        [
+          APPLIER,
+          "if (!replica.isPaused && this.#serveState()) return this.#yieldTurn();",
+          "if (!replica.isPaused) this.#serveState();",
+        ],
+        ["shell/driver/dirty-reads.test.ts"],
+      ),
     ],
     portable: [
       known(
