@@ -6,8 +6,11 @@ import type { History, Model } from "./model.ts";
 import { queue } from "./models.ts";
 import { onCopies } from "./on-copies.ts";
 import { itemsOf, type PersistentQueue, persistentQueue } from "./persistent-queue.ts";
+import { inProgramOrder, keepsProgramOrder } from "./program-order.ts";
 import { Search } from "./search.ts";
 import { timelineOf } from "./timeline.ts";
+import { type Explained, FINER_CLOCK, vacuityOf } from "./vacuity.ts";
+import { validateHistory } from "./validate-history.ts";
 
 /** Limits of a check. Without them it runs until it has a verdict or reaches the memory limit. */
 export interface CheckLimits {
@@ -41,6 +44,13 @@ export type LinearizabilityResult<State, Input, Output> = {
       readonly verdict: "linearizable";
       readonly linearizations: readonly Linearization<Input, Output>[];
     }
+  | {
+      /** No violation was found, but the history could not have shown one. */
+      readonly verdict: "incomplete";
+      /** The cause and the cure. */
+      readonly gap: string;
+      readonly linearizations: readonly Linearization<Input, Output>[];
+    }
   | { readonly verdict: "violated"; readonly failure: Failure<State, Input, Output> }
   | {
       readonly verdict: "unknown";
@@ -64,6 +74,8 @@ const SLICE = 4096;
 /** The step budget of each partition in the first round, and its growth factor per round. */
 const FIRST_LIMIT = 1 << 16;
 const GROWTH = 4;
+/** The steps of a search for an order that keeps the order of each process. */
+const PROGRAM_ORDER_STEPS = 200_000;
 const MAX_MEMORY_BYTES = 2 ** 30;
 
 type Partition<Input, Output> = readonly [string | undefined, History<Input, Output>];
@@ -77,6 +89,8 @@ function partitionsOf<State, Input, Output>(
   const parts = new Map<string | undefined, History<Input, Output>[number][]>();
   for (const operation of history) {
     const name = partition(operation.input);
+    // Each object would be a partition of its own.
+    if (Object(name) === name) throw new TypeError("a key or a partition must be a text");
     const part = parts.get(name);
     if (part === undefined) parts.set(name, [operation]);
     else part.push(operation);
@@ -84,25 +98,13 @@ function partitionsOf<State, Input, Output>(
   return [...parts].sort(([, a], [, b]) => a.length - b.length);
 }
 
-/** @throws RangeError for an operation that ends before it starts, or has no times. */
-function assertIntervals<Input, Output>(history: History<Input, Output>): void {
-  for (const [at, { process, invoked, response }] of history.entries()) {
-    const end = response === null ? invoked : response.at;
-    if (Number.isFinite(invoked) && Number.isFinite(end) && invoked <= end) continue;
-    const interval = `${invoked} to ${end}`;
-    throw new RangeError(
-      `operation ${at} of the history, by process ${process}: not an interval: ${interval}`,
-    );
-  }
-}
-
 /**
  * Decides whether `history` is linearizable with respect to `model`: whether all operations,
  * each at one moment between its invocation and its response, can have happened one after
  * another as the model says (Herlihy and Wing, 1990).
  * @throws RangeError for an operation that ends before it starts, or has no times.
- * @throws TypeError for a value that cannot be compared, a change that cannot be undone, or an
- * unknown member in a copy of a built-in model.
+ * @throws TypeError for a value that cannot be compared, a change that cannot be undone, an input
+ * that a built-in model does not know, or an unknown member in a copy of a built-in model.
  * @example
  * ```ts
  * import { checkLinearizability, register } from "quorate/linearizability";
@@ -134,7 +136,7 @@ export function* linearizabilityInSlices<State, Input, Output>(
   limits: CheckLimits = {},
 ): Generator<LinearizabilityProgress, LinearizabilityResult<State, Input, Output>, undefined> {
   assertKnownMembers(model);
-  assertIntervals(history);
+  validateHistory(model, history);
   if (!Object.is(model, queue)) return yield* decideAll(onCopies(model), history, limits);
   // The states of `queue` are arrays for its users, and are shared only within the search.
   const shared = persistentQueue as unknown as Model<PersistentQueue, Input, Output>;
@@ -175,8 +177,28 @@ function* decideAll<State, Input, Output>(
   }
   const { linearizations, steps } = run;
   const reason = run.stoppedBy ?? (run.isOutOfMemory ? "memory" : null);
-  if (reason === null) return { verdict: "linearizable", linearizations, steps, partitions };
-  return { verdict: "unknown", reason, decided: linearizations.length, steps, partitions };
+  if (reason !== null)
+    return { verdict: "unknown", reason, decided: linearizations.length, steps, partitions };
+  const histories = new Map(parts);
+  const objects = linearizations.map(({ partition, order }) => {
+    return { order, history: histories.get(partition) as History<Input, Output> };
+  });
+  const gap = vacuityOf(model, objects) ?? coarseClockGap(model, objects);
+  if (gap !== null) return { verdict: "incomplete", gap, linearizations, steps, partitions };
+  return { verdict: "linearizable", linearizations, steps, partitions };
+}
+
+function coarseClockGap<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  objects: readonly Explained<Input, Output>[],
+): string | null {
+  const needsSwap = objects.some(({ order, history }) => {
+    if (keepsProgramOrder(order, history)) return false;
+    const [waiting, operations] = inProgramOrder(model, history);
+    return new Search(waiting, timelineOf(waiting, operations)).run(PROGRAM_ORDER_STEPS) === false;
+  });
+  if (!needsSwap) return null;
+  return `equal times let an operation take effect before an earlier one of its process: ${FINER_CLOCK}`;
 }
 
 /** The state of one check. */

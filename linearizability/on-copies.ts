@@ -8,8 +8,8 @@ export function onCopies<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
   if (BUILT_IN.some((it) => Object.is(it.step, model.step))) return model;
   let previousRepeats = (): boolean => true;
   const step: Model<S, I, O>["step"] = (state, input, output) => {
-    if (Object(state) !== state) return model.step(state, input, output);
-    const call = (it: S): readonly S[] => model.step(it, input, output);
+    const call = (it: S): readonly S[] => listOfStates(model.name, model.step(it, input, output));
+    if (Object(state) !== state) return call(state);
     const stepOn = (copy: StateCopy<S>): readonly S[] => stepOnCopy(model.name, call, state, copy);
     const copy = new StateCopy(state);
     if (!copy.hasOpaquePart) return stepOn(copy);
@@ -28,6 +28,11 @@ export function onCopies<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
     return stepOn(before);
   };
   return Object.setPrototypeOf({ ...model, step }, model);
+}
+
+function listOfStates<S>(name: string, states: readonly S[]): readonly S[] {
+  if (Array.isArray(states)) return states;
+  throw new TypeError(`the step of ${name} must return a list: [state], or [] for a wrong output`);
 }
 
 /** A pure step gets the state itself in the end, because it may look objects up by identity. */

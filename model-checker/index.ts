@@ -3,6 +3,7 @@
  * @module quorate/model-checker
  */
 
+export { explore } from "./protocol-check/checked-explore.ts";
 export * from "./protocol-check/index.ts";
 export * from "./raft/catalog/scopes.ts";
 export { check } from "./raft/check/check.ts";
@@ -39,6 +40,6 @@ export * from "./raft/trace/replay.ts";
 export * from "./raft/trace/schedule.ts";
 export * from "./raft/trace/trace.ts";
 export { type Checkpoint, CheckpointError } from "./search/checkpoint.ts";
-export * from "./search/reference-search.ts";
+export type { Exploration, Model, Step } from "./search/reference-search.ts";
 export type * from "./search/verdict.ts";
 export * from "./with-linearizability.ts";

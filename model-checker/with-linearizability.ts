@@ -2,6 +2,8 @@
 import { checkLinearizability } from "../linearizability/check.ts";
 import type { Failure } from "../linearizability/explain.ts";
 import type { Model, Operation } from "../linearizability/model.ts";
+import { onCopies } from "../linearizability/on-copies.ts";
+import { canRefuse } from "../linearizability/vacuity.ts";
 import { explained } from "./protocol/explained-properties.ts";
 import { textOf } from "./protocol/format-counterexample.ts";
 import { ProtocolError } from "./protocol/plain-data.ts";
@@ -42,7 +44,7 @@ interface History {
 /**
  * `protocol` with the invariant "linearizable": the calls and answers that its steps report must
  * fit `model`, which is one of `quorate/linearizability` or your own. A call without an answer may
- * take effect at any later time, or never. The check is incomplete if no call is ever answered.
+ * take effect at any later time, or never. The check is incomplete if no answer could be wrong.
  * @throws ProtocolError if the protocol has a `history` of its own.
  * @example
  * ```ts
@@ -72,7 +74,7 @@ export function withLinearizability<State, Input, Output, P, M, I = string, V = 
     const operations = operationsOf(history) as readonly Operation<Input, Output>[];
     const { verdict } = checkLinearizability(model, operations);
     if (verdict === "unknown") throw new ProtocolError("the history is too long: limit the calls");
-    return verdict === "linearizable";
+    return verdict !== "violated";
   };
   const explain = (history: History): string | null => {
     if (history.mistake !== undefined) return null;
@@ -82,6 +84,8 @@ export function withLinearizability<State, Input, Output, P, M, I = string, V = 
   };
   const holds = explained(isLinearizable, explain);
   const hasAnswer = ({ calls }: History): boolean => answersIn(Object.values(calls).flat()) > 0;
+  const hasCheckedAnswer = (history: History): boolean =>
+    canRefuse(onCopies(model), operationsOf(history) as readonly Operation<Input, Output>[]);
   return {
     ...protocol,
     history: { initial: { calls: {} }, after: historyAfter },
@@ -89,6 +93,10 @@ export function withLinearizability<State, Input, Output, P, M, I = string, V = 
     sometimes: {
       ...protocol.sometimes,
       "a call is answered": { over: "history", holds: hasAnswer },
+      "the model checks an answer, as it does that of a read": {
+        over: "history",
+        holds: explained(hasCheckedAnswer, () => null),
+      },
     },
   };
 }

@@ -161,6 +161,8 @@ export class MachineChecker<S, R> {
         (used) => new Error(`it uses ${used}, so the same run could end in another way`),
       );
       if (answered instanceof Promise) throw new TypeError("it must not be asynchronous");
+      if (typeof answered === "string" && answered !== "")
+        throw new TypeError(`it returns "${answered}", and not true or false`);
       // A function of assertions returns nothing.
       holds = answered === undefined || Boolean(answered);
     } catch (error) {

@@ -10,13 +10,18 @@ import { withWatchedGlobals } from "../../model-checker/protocol-check/hidden-ef
 import { UsageError } from "../common/exit-codes.ts";
 import { importUserModule } from "./user-modules.ts";
 
+interface ProtocolFile {
+  readonly protocol: AnyProtocol;
+  readonly bounds: ProtocolBounds;
+  /** One for each export with a property that `protocol` lacks. */
+  readonly gaps: readonly string[];
+}
+
 /**
  * The exports `protocol` and `bounds` of `file`.
  * @throws UsageError that names a missing export.
  */
-export async function loadProtocol(
-  file: string,
-): Promise<{ readonly protocol: AnyProtocol; readonly bounds: ProtocolBounds }> {
+export async function loadProtocol(file: string): Promise<ProtocolFile> {
   if (!existsSync(file)) throw new UsageError("there is no such file");
   const module = (await withWatchedGlobals(() => importUserModule(file)).catch((error: unknown) => {
     const isCommon = /import statement outside a module|Unexpected token 'export'/.test(`${error}`);
@@ -32,7 +37,31 @@ export async function loadProtocol(
   if (module.bounds === undefined && misspelt !== undefined && misspelt !== "bounds") {
     throw new UsageError(`exports ${misspelt}, which nothing reads: name it bounds`);
   }
-  return { protocol: protocol as AnyProtocol, bounds };
+  return { protocol: protocol as AnyProtocol, bounds, gaps: strayProperties(module, protocol) };
+}
+
+/** A variant with a seeded bug has the properties of `protocol`, and is no mistake. */
+function strayProperties(module: object, protocol: unknown): readonly string[] {
+  const checked = propertiesIn(protocol, "protocol");
+  return Object.entries(module).flatMap(([exported, value]) => {
+    const stray = propertiesIn(value, exported).find(
+      ({ name, holds }) => !checked.some((it) => it.name === name || it.holds === holds),
+    );
+    if (stray === undefined) return [];
+    return [`"${stray.name}" of the export ${exported} is not checked: put it into \`protocol\``];
+  });
+}
+
+/** A property itself, a record of properties, or a protocol. */
+function propertiesIn(
+  value: unknown,
+  name: string,
+  depth = 2,
+): readonly { readonly name: string; readonly holds: unknown }[] {
+  if (typeof value !== "object" || value === null) return [];
+  if ("over" in value && "holds" in value) return [{ name, holds: value.holds }];
+  if (depth === 0) return [];
+  return Object.entries(value).flatMap(([key, it]) => propertiesIn(it, key, depth - 1));
 }
 
 /** `error` as a UsageError with its line in `file`, unless it is an internal error. */

@@ -58,6 +58,8 @@ export function sentenceOf(run: LinearizabilityRun): string {
       const count = counted(operations.length, "operation");
       return `Linearizable: ${count} on ${objects(run)}, ${model}`;
     }
+    case "incomplete":
+      return `Incomplete: ${outcome.gap}`;
     case "violated": {
       const { partition, core, unexplained } = outcome.failure;
       const line = lineAt(unexplained.response?.at);
@@ -81,7 +83,7 @@ export interface LinearizabilityStyle {
   readonly screen: Screen;
 }
 
-export const EXIT_CODES = { linearizable: EXIT.ok, violated: EXIT.violated, unknown: EXIT.limit };
+export const EXIT_CODES = { linearizable: EXIT.ok, incomplete: EXIT.violated, violated: EXIT.violated, unknown: EXIT.limit };
 
 /** The whole outcome, with the failing part of the history. */
 export function linearizabilityLines(
@@ -225,6 +227,7 @@ export function jsonOf(run: LinearizabilityRun): object {
     partitions,
     decided: outcome.verdict === "unknown" ? outcome.decided : undefined,
     reason: outcome.verdict === "unknown" ? outcome.reason : null,
+    gap: outcome.verdict === "incomplete" ? outcome.gap : undefined,
     isInterrupted,
     steps,
     seconds,

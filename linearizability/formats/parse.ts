@@ -50,9 +50,6 @@ export function parseHistory(
   }
   const events = PARSERS[actual](content);
   if (isHistoryError(events)) return events;
-  // Knossos accepts a history in which only the nemesis acts.
-  const isOfNemesis = (): boolean => actual === "porcupine" && !ednRecords(content).next().done;
-  if (events.length === 0 && !isOfNemesis())
-    return { line: 1, fault: "there is no operation in it" };
+  if (events.length === 0) return { line: 1, fault: "there is no operation in it" };
   return callsOf(events);
 }

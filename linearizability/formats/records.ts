@@ -4,8 +4,8 @@
  *   {"process": 0, "type": "invoke", "f": "put", "key": "x", "value": "1"}
  *   {:process 0, :type :ok}
  *
- * `f` names the operation and `key` the object; a completion may leave both out. `time` and `index`
- * must not contradict the order of the file. Other fields are not looked at.
+ * `f` names the operation and `key` the object; a completion may leave both out. A clock, such as
+ * `time` or `index`, must not contradict the order of the file.
  */
 import { ClockOrder } from "./clock-order.ts";
 import { eventTypes, type HistoryError, type HistoryEvent } from "./events.ts";
@@ -19,7 +19,7 @@ export function parseRecords(
 ): readonly HistoryEvent[] | HistoryError {
   const events: HistoryEvent[] = [];
   const values = new ValueReader();
-  const clocks = CLOCKS.map((field) => new ClockOrder(field));
+  const clocks = CLOCKS.map((field) => new ClockOrder(field, SURE_CLOCKS.includes(field)));
   let [line, end] = [1, text.indexOf("\n")];
   const lineAt = (offset: number): number => {
     for (; end !== -1 && end < offset; end = text.indexOf("\n", end + 1)) line++;
@@ -30,7 +30,7 @@ export function parseRecords(
       const fields = fieldsOf(record);
       const event = eventOf(record, fields, lineAt(record.at), values);
       if (event === null) continue;
-      for (const clock of clocks) clock.note(event, fields.get(clock.field));
+      for (const clock of clocks) clock.note(event, fields.get(clock.field), record);
       const last = events.at(-1);
       events.push(last?.line === event.line ? { ...event, rank: (last.rank ?? 0) + 1 } : event);
     }
@@ -42,8 +42,13 @@ export function parseRecords(
   return events;
 }
 
-const CLOCKS = ["time", "index"];
-const FIELDS = ["process", "type", "f", "key", "value", ...CLOCKS];
+const SURE_CLOCKS = ["time", "index"];
+const CLOCKS = [...SURE_CLOCKS, "timestamp", "@timestamp", "ts", "t", "at"];
+/** Without `value`, a cas or a lock counts as successful. So a `false` in these must not be lost. */
+const OUTCOMES = ["ok", "success", "succeeded", "result", "output", "response", "val"];
+/** Without `key`, all operations are on one object. */
+const KEY_NAMES = ["k", "Key", "keys"];
+const FIELDS = ["process", "type", "f", "key", "value", ...CLOCKS, ...OUTCOMES, ...KEY_NAMES];
 const TEXTS = ["text", "keyword"];
 const NAMES = [...TEXTS, "integer", "number"];
 
@@ -88,7 +93,26 @@ function eventOf(
   const f = name("f", TEXTS, "a text") ?? null;
   const key = name("key", NAMES, "a text or a number");
   const form = type === "invoke" || type === "ok" ? fields.get("value") : undefined;
+  if (type === "invoke" && key === undefined) refuseMisnamed(fields, "key", KEY_NAMES, () => true);
+  if (type === "ok" && form === undefined) refuseMisnamed(fields, "value", OUTCOMES, isFalse);
   return { line, process, type, f, key, value: form && values.data(form) };
+}
+
+function refuseMisnamed(
+  fields: ReadonlyMap<string, Form>,
+  meant: string,
+  names: readonly string[],
+  matters: (form: Form) => boolean,
+): void {
+  for (const name of names) {
+    const form = fields.get(name);
+    if (form === undefined || !matters(form)) continue;
+    throw new FormError(form.at, `"${name}" would be ignored: name it "${meant}"`);
+  }
+}
+
+function isFalse(form: Form): boolean {
+  return form.kind === "constant" && form.value === false;
 }
 
 function described(form: Form | undefined): string {

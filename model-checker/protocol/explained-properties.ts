@@ -10,6 +10,11 @@ export function explained<Holds extends object>(holds: Holds, explain: Explain):
   return Object.assign(holds, { [EXPLAIN]: explain });
 }
 
+/** Whether `holds` is ready-made. */
+export function isExplained(holds: object): boolean {
+  return EXPLAIN in holds;
+}
+
 /** Why `property` is false of `history`, or null if it has no explanation. */
 export function explanationOf(
   property: { readonly holds: object } | undefined,

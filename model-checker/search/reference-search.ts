@@ -1,6 +1,6 @@
 /**
- * A breadth-first search of any finite model that keeps every state as text in a Set. It is public
- * (`../protocol-check/README.md`), and is the oracle that the engine is tested against.
+ * A breadth-first search of any finite model that keeps every state as text in a Set. It is the
+ * oracle that the engine is tested against. Users get `../protocol-check/checked-explore.ts`.
  */
 
 import { encode as canonicalText } from "./canonical.ts";

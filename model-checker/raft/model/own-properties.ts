@@ -22,6 +22,7 @@ import {
   isWriteToFrozen,
   ProtocolError,
 } from "../../protocol/plain-data.ts";
+import { BlindReads } from "../../protocol/reads/blind-reads.ts";
 import { CONFORMANCE, KERNEL_INVARIANTS } from "./evaluate.ts";
 import { carrying, type Kernel, type OwnProperty } from "./kernel.ts";
 
@@ -44,6 +45,27 @@ const VIEWS: readonly Invariant["over"][] = [
 
 /** A trace has the name on a line of its own, where `#` would begin a comment. */
 const NAME = /^[^\s#\p{C}]+( [^\s#\p{C}]+)*$/u;
+
+const PARAMETERS: Partial<Record<Invariant["over"], readonly string[]>> = {
+  cluster: ["servers"],
+  pair: ["one", "other"],
+  "server-history": ["server", "history"],
+  "quorum-history": ["server", "history"],
+};
+
+/** The kernel's optional fields. A check whose bounds leave their feature out never sees them. */
+export const OPTIONAL_FIELDS: readonly string[] = [
+  "atLeast",
+  "blocksCandidate",
+  "force",
+  "isUnreachable",
+  "leasePromise",
+  "minimumElectionTimeout",
+  "pairReads",
+  "removedAt",
+  "roundEnd",
+  "silent",
+];
 
 export const CHANGES_ITS_ARGUMENTS = "it changes its arguments. Work on a copy, as `toSorted` does";
 
@@ -83,21 +105,37 @@ export function withProperties(
 
 /**
  * `kernel`, and a function that names those of its properties that were not called so far. Such a
- * property has held only because it has seen nothing.
+ * property has held only because it has seen nothing. So has one that reads a field which no view
+ * has: `refuseBlind` throws a `PropertyError` if one of `names` did.
  */
 export function notingCalls(kernel: Kernel): {
   readonly kernel: Kernel;
   readonly unevaluated: () => readonly string[];
+  readonly refuseBlind: (names: readonly string[]) => void;
 } {
   const uncalled = new Set(kernel.own?.map(({ name }) => name));
+  const readsOf = new Map<string, BlindReads>();
   const own = (kernel.own ?? []).map((property) => {
+    const reads = new BlindReads({
+      title: `the property "${property.name}"`,
+      call: property.unguarded as (...values: readonly unknown[]) => unknown,
+      parameters: PARAMETERS[property.over] ?? [property.over],
+      judge: (field) => (OPTIONAL_FIELDS.includes(field) ? "optional" : null),
+    });
+    readsOf.set(property.name, reads);
     const holds: Predicate = (first, second) => {
       uncalled.delete(property.name);
-      return (property.holds as Predicate)(first, second);
+      const result = (property.holds as Predicate)(first, second);
+      if (!reads.isDone) reads.watch([first, second]);
+      return result;
     };
     return { ...property, holds } as OwnProperty;
   });
-  return { kernel: carrying(kernel, own), unevaluated: () => [...uncalled] };
+  const refuseBlind = (names: readonly string[]): void => {
+    const gaps = names.flatMap((name) => readsOf.get(name)?.gaps ?? []);
+    if (gaps.length > 0) throw new PropertyError(gaps.join("; and "));
+  };
+  return { kernel: carrying(kernel, own), unevaluated: () => [...uncalled], refuseBlind };
 }
 
 function validateProperty(property: unknown, others: readonly OwnProperty[]): string | null {
@@ -114,10 +152,6 @@ function validateProperty(property: unknown, others: readonly OwnProperty[]): st
   const views = VIEWS.filter((it) => isInvariant || it !== "quorum-history");
   if (!views.some((it) => it === over)) {
     return `"${name}" has the view ${JSON.stringify(over)}: expected one of ${views.join(", ")}`;
-  }
-  const most = over === "pair" || String(over).endsWith("history") ? 2 : 1;
-  if (!isInvariant && (reached as Predicate).length > most) {
-    return `"${name}" has a parameter too many: the function of a goal gets no \`fail\``;
   }
   const names = [...always, ...situations, ...others].map((it) => it.name);
   const isTaken = [...names, KERNEL_INVARIANTS, CONFORMANCE, PROGRESS, FAIR_PROGRESS].includes(

@@ -70,7 +70,8 @@ describe("where retries pile up without end", () => {
   });
 
   test("a protocol that ignores copies is verified", async () => {
-    const result = await checkProtocol(retrying("nothing", 0));
+    const { step, ...rest } = retrying("debit", 1);
+    const result = await checkProtocol({ ...rest, step: (name, _, event) => step(name, 0, event) });
     expect(result).toMatchObject(VERIFIED);
     expect(result.notes.join()).toMatch(/debit from shop to bank pile up.*holds on the network/);
   });

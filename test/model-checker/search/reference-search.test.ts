@@ -51,7 +51,7 @@ describe("explore", () => {
   it("refuses states that it could not tell apart, unless the model encodes them", () => {
     const sets: Model<ReadonlySet<number>> = {
       initial: [new Set([1]), new Set([2])],
-      steps: () => [],
+      steps: (set) => [["stay", set]],
       violation: () => null,
     };
     expect(() => explore(sets)).toThrow("expected plain data, found a Set");

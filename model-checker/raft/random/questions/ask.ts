@@ -94,12 +94,13 @@ export interface AskResult {
  */
 export async function ask(options: AskOptions): Promise<AskResult> {
   const clock = new Run(options);
-  const { kernel, unevaluated } = notingCalls(options.kernel);
+  const { kernel, unevaluated, refuseBlind } = notingCalls(options.kernel);
   const inquiry = new Inquiry({ ...options, kernel });
   const counts = { distinct: 0, generated: 0, depth: 0, queue: 0 };
   const ended = await clock.finish(inquiry.makeRuns(counts), counts);
   const { answers, open, throws } = inquiry;
   const limit = "stoppedBy" in ended ? ended.stoppedBy : "runs";
+  if (limit === "runs" || limit === "seconds") refuseBlind(open.map(({ name }) => name));
   return {
     answers,
     open: open.map(({ name }) => name),

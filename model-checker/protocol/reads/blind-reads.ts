@@ -1,0 +1,177 @@
+/**
+ * Finds a property that passes because it reads nothing: a field that is misspelt, renamed, dropped
+ * by a view or never set is `undefined` in every state. The property is called once more, on
+ * stand-ins that note each such read.
+ */
+import { isTypoOf } from "../../../lib/text/typo.ts";
+import { isCollection, isWatchable, Place } from "./places.ts";
+import { type Located, type OnMiss, WatchedCall } from "./watched-call.ts";
+
+/** A function of the user, and what it is called with. */
+export interface Watched {
+  /** How a gap names it. */
+  readonly title: string;
+  readonly call: (...values: readonly unknown[]) => unknown;
+  /** The first is what the function is about. See also `SAME_KIND`. */
+  readonly parameters: readonly string[];
+  /** Keys that are data, and no fields: the names of processes. */
+  readonly names?: readonly string[];
+  /** A first argument with the fields that may be read although no real one has them. */
+  readonly sample?: unknown;
+  readonly mayReadNothing?: boolean;
+  /** Why a field of this name is absent, if that is known. */
+  readonly judge?: (field: string) => "optional" | "dropped" | null;
+}
+
+/** A field that was read, and that no value at its place has had so far. */
+interface Miss {
+  readonly holder: Located;
+  readonly key: string;
+  /** Whether the function demands that it be absent, as `!process.error` does. */
+  isDemand: boolean;
+}
+
+/** Parameters that have the fields of an earlier one. */
+const SAME_KIND: Readonly<Record<string, string>> = { other: "one", previous: "state" };
+/** So many calls are watched in any case. Later ones are while there is a gap. */
+const FIRST = 1000;
+/** So many calls are also made with objects in the place of texts and numbers. */
+const FIRST_BOXED = 20;
+/** What an absent field might be if it were set: a flag, and a count or a collection. */
+const SET_VALUES = [true, { length: 1, size: 1, valueOf: () => 1 }];
+const FIELD_NAME = /^(?!null$|undefined$)[\p{L}_$][\p{L}\d_$]*$/u;
+/** Short or numbered names differ by one letter without being misspelt, as `tx1` and `tx2` do. */
+const WORD = /^\D{4,}$/;
+/** Libraries ask each value for fields that it seldom has, such as `toJSON`. */
+const FOREIGN_FRAME = /node_modules|\bnode:|\(<anonymous>\)/;
+
+export class BlindReads {
+  readonly #watched: Watched;
+  readonly #roots = new Map<string, Place>();
+  /** Null for a read by a library. */
+  readonly #misses = new Map<Place, Map<string, Miss | null>>();
+  #open: Miss[] = [];
+  #calls = 0;
+  #hasRead: boolean;
+  #isDone = false;
+
+  constructor(watched: Watched) {
+    this.#watched = watched;
+    this.#hasRead = watched.mayReadNothing ?? false;
+    const isEntry = (key: string): boolean => this.#isEntry(key);
+    for (const name of watched.parameters)
+      this.#roots.set(name, this.#roots.get(SAME_KIND[name] ?? "") ?? new Place(isEntry));
+    this.#located([])[0]?.place.note(watched.sample);
+  }
+
+  /** Whether enough calls were watched. Once one is left out, no later one may be watched. */
+  get isDone(): boolean {
+    return this.#isDone;
+  }
+
+  /** Watches one call. */
+  watch(values: readonly unknown[]): void {
+    const args = this.#located(values);
+    for (const { place, value } of args) place.note(value);
+    const missed = new Set<Miss>();
+    const call = new WatchedCall(this.#noting(missed));
+    const result = this.#resultOf(call, args);
+    this.#hasRead ||= call.hasRead || !isWatchable(values[0]);
+    if (++this.#calls <= FIRST_BOXED) this.#watchBoxed(args);
+    for (const miss of missed) miss.isDemand ||= this.#demandsAbsence(miss, args, result);
+    this.#open = this.#open.filter(({ holder, key }) => !holder.place.fields.has(key));
+    this.#isDone = this.#calls >= FIRST && this.gaps.length === 0;
+  }
+
+  /** Sentences without a full stop, each with its cure. */
+  get gaps(): readonly string[] {
+    const { title, parameters } = this.#watched;
+    const faults = this.#open.flatMap((it) => this.#faultOf(it) ?? []);
+    if (this.#calls > 0 && !this.#hasRead && faults.length === 0)
+      return [`${title} never looks into its argument: it gets (${parameters.join(", ")})`];
+    return faults.map((fault) => `${title} reads ${fault}`);
+  }
+
+  #faultOf({ holder: { value, place, path }, key, isDemand }: Miss): string | null {
+    const read = `${path}.${key}`;
+    if (!isWatchable(value))
+      return `${read}, but ${path} is a ${typeof value}, which has no fields`;
+    if (isCollection(value)) return `${read}, but no ${value.constructor.name} has such a field`;
+    const verdict = this.#watched.judge?.(key);
+    if (verdict === "dropped") return `${read}, which the view always drops: add it to the view`;
+    if (verdict === "optional") return null;
+    const meant = WORD.test(key) ? [...place.fields].find((it) => isTypoOf(key, it)) : undefined;
+    if (meant !== undefined) return `${read}, which is always undefined: did you mean ${meant}?`;
+    if (isDemand || place.wasEmpty) return null;
+    const cure = "correct the name, or give the field a first value, such as null";
+    return `${read}, which is always undefined: ${cure}`;
+  }
+
+  #isEntry(key: string): boolean {
+    return !FIELD_NAME.test(key) || this.#watched.names?.includes(key) === true;
+  }
+
+  #located(values: readonly unknown[]): readonly Located[] {
+    return this.#watched.parameters.map((path, i) => {
+      return { value: values[i], place: this.#roots.get(path) as Place, path };
+    });
+  }
+
+  /** Adds each open miss to `missed`. */
+  #noting(missed: Set<Miss>): OnMiss {
+    return (holder, key, trap) => {
+      const { value, place } = holder;
+      if (place.fields.has(key) || (this.#isEntry(key) && !(value instanceof Map))) return;
+      const known = this.#misses.get(place) ?? new Map<string, Miss | null>();
+      this.#misses.set(place, known);
+      if (!known.has(key)) {
+        const miss = isCalledByLibrary(trap) ? null : { holder, key, isDemand: false };
+        known.set(key, miss);
+        if (miss !== null) this.#open.push(miss);
+      }
+      const miss = known.get(key);
+      if (miss) missed.add(miss);
+    };
+  }
+
+  /** `(name, process) => process.x` reads a text. A box can change the course of a call, though. */
+  #watchBoxed(args: readonly Located[]): void {
+    const noting = this.#noting(new Set());
+    const onMiss: OnMiss = (holder, key, trap) =>
+      isWatchable(holder.value) ? undefined : noting(holder, key, trap);
+    this.#resultOf(new WatchedCall(onMiss, (path) => !path.includes(".")), args);
+  }
+
+  /**
+   * Whether the result changes if one object has the field, and also if all have it. `a.x === b.x`
+   * fails only the second test, and `!(a.leads && b.leads)` only the first.
+   */
+  #demandsAbsence(miss: Miss, args: readonly Located[], result: unknown): boolean {
+    const changes = (set: unknown, isOnlyFirst: boolean): boolean => {
+      let first: unknown;
+      const onMiss: OnMiss = ({ value, place }, key) => {
+        if (place !== miss.holder.place || key !== miss.key) return undefined;
+        first ??= value;
+        return isOnlyFirst && value !== first ? undefined : set;
+      };
+      const changed = this.#resultOf(new WatchedCall(onMiss), args);
+      return changed !== result && changed !== TypeError;
+    };
+    return SET_VALUES.some((it) => changes(it, true) && changes(it, false));
+  }
+
+  /** The real call reports an exception. Here a `TypeError` only shows that a stand-in is unfit. */
+  #resultOf(call: WatchedCall, args: readonly Located[]): unknown {
+    try {
+      return this.#watched.call(...args.map((it) => call.standInFor(it)));
+    } catch (error) {
+      return error instanceof TypeError ? TypeError : false;
+    }
+  }
+}
+
+function isCalledByLibrary(trap: CallableFunction): boolean {
+  const trace: { stack?: string } = {};
+  Error.captureStackTrace?.(trace, trap);
+  return FOREIGN_FRAME.test(trace.stack?.split("\n")[1] ?? "");
+}
