@@ -3,7 +3,7 @@
  * as `Date.now`, that lets a client's read take effect before its own earlier write.
  */
 import { hashData, interchangeable } from "./data.ts";
-import { type History, type Model, type Operation } from "./model.ts";
+import type { History, Model, Operation } from "./model.ts";
 
 /** An input that must wait until its process has completed `after` operations. */
 interface Waiting<Input> {

@@ -63,7 +63,9 @@ function lackOfOrder<Input, Output>(answered: History<Input, Output>): string | 
   const lastStart = answered.reduce((most, it) => Math.max(most, it.invoked), -Infinity);
   const firstEnd = answered.reduce((least, it) => Math.min(least, it.response?.at ?? 0), Infinity);
   if (answered.length === 1 || firstEnd < lastStart) return null;
-  const isOneMoment = answered.every((it) => it.invoked === firstEnd && it.response?.at === firstEnd);
+  const isOneMoment = answered.every(
+    (it) => it.invoked === firstEnd && it.response?.at === firstEnd,
+  );
   const hasOneEach = new Set(answered.map(({ process }) => process)).size === answered.length;
   if (hasOneEach && !isOneMoment) return null;
   return `no operation ends before another begins, so any order would do: ${FINER_CLOCK}`;

@@ -20,7 +20,7 @@ export interface HistoryOutcome {
   readonly file: string;
   /** In one sentence. */
   readonly sentence: string;
-  readonly verdict: "linearizable" | "violated" | "unknown";
+  readonly verdict: "linearizable" | "incomplete" | "violated" | "unknown";
 }
 
 /** An audit, and how long it took. */
@@ -34,11 +34,14 @@ export interface AuditRun {
 /** The combined verdict of the journals and the history. */
 export function verdictOf({ report, history }: AuditRun): AuditReport["verdict"] {
   if (report.verdict === "violated" || history?.verdict === "violated") return "violated";
+  if (report.verdict === "verified" && history?.verdict === "incomplete") return "incomplete";
   return history?.verdict === "unknown" ? "interrupted" : report.verdict;
 }
 
 export function exitCodeOf(run: AuditRun): number {
   const verdict = verdictOf(run);
+  // As `quorate linearizability` does.
+  if (run.history?.verdict === "incomplete") return EXIT.violated;
   return verdict === "verified" ? EXIT.ok : verdict === "violated" ? EXIT.violated : EXIT.limit;
 }
 
@@ -59,7 +62,8 @@ export function auditSentence(run: AuditRun): string {
       return `Violated: ${titleOf(violation.rule)}${at}, ${whose}`;
     }
     case "incomplete":
-      return `Incomplete: no violation, but steps of an older kernel were not replayed, ${whose}`;
+      if (report.verdict !== "incomplete") return `${history?.sentence}`;
+      return `Incomplete: no violation, but ${report.gaps.join("; and ")}, ${whose}`;
     case "interrupted":
       if (report.verdict !== "interrupted") return `${history?.sentence}`;
       return `Interrupted: no violation in the first ${grouped(counts.steps)} steps, ${whose}`;

@@ -83,7 +83,12 @@ export interface LinearizabilityStyle {
   readonly screen: Screen;
 }
 
-export const EXIT_CODES = { linearizable: EXIT.ok, incomplete: EXIT.violated, violated: EXIT.violated, unknown: EXIT.limit };
+export const EXIT_CODES = {
+  linearizable: EXIT.ok,
+  incomplete: EXIT.violated,
+  violated: EXIT.violated,
+  unknown: EXIT.limit,
+};
 
 /** The whole outcome, with the failing part of the history. */
 export function linearizabilityLines(

@@ -1,6 +1,7 @@
 /** The outcome of random walks through a TLA+ module, in words and as data. */
 
 import { counted } from "../../lib/text/format.ts";
+import { gapsOf } from "../../tla-checker/exploration/premises.ts";
 import type {
   SimulationProgress,
   SimulationResult,
@@ -30,7 +31,7 @@ export function judgeSimulation({ model, result }: SimulationRun): Judgement {
   return judge({
     violation: violation && `${violationSentence(violation)} (seed ${repeat.seed})`,
     stop: stopOf(result, holds),
-    gaps: [],
+    gaps: gapsOf(model, result),
     holds,
     pass: "Simulated",
   });
@@ -39,7 +40,8 @@ export function judgeSimulation({ model, result }: SimulationRun): Judgement {
 /** What `--json` prints. */
 export function simulationJson(run: SimulationRun): object {
   const { file, config, result, reproduce } = run;
-  return { ...result, module: file, config, reproduce, ...findingsOf(run) };
+  const gaps = gapsOf(run.model, result);
+  return { ...result, module: file, config, reproduce, gaps, ...findingsOf(run) };
 }
 
 /** The whole outcome in lines. */

@@ -142,6 +142,7 @@ describe("quorate audit", () => {
     const rest = { entries: 0, committed: 0, restarts: 0, snapshots: 0, received: 0 };
     const report: AuditReport = {
       verdict: "violated",
+      gaps: [],
       cluster: "<script>",
       servers: [],
       counts: { ...counts, ...rest },

@@ -29,6 +29,7 @@ import { restrictedStarts } from "./first-state.ts";
 import { GoalCompiler, isEvaluationError } from "./goals.ts";
 import { formulaContext, propertiesOf, type TlaProperties } from "./properties.ts";
 import { readsOf } from "./read-set.ts";
+import { type Requests, requestsOf } from "./requests.ts";
 import { type ActionName, splitAction } from "./split.ts";
 import { type Formula, type Goal, safetyPart } from "./temporal.ts";
 import type { Witness } from "./witnesses.ts";
@@ -82,6 +83,8 @@ export interface TlaModel extends TlaProperties {
   /** The ALIAS of a state in a trace, given its successor; null: show all variables. */
   readonly alias: ((state: TlaState, following: TlaState, level: number) => Value) | null;
   readonly checksDeadlock: boolean;
+  /** For `gapsOf`. */
+  readonly requests?: () => Requests;
 }
 
 /** Makes a model of `root`. @throws TlaError naming what is wrong, and where. */
@@ -92,7 +95,9 @@ export function loadModel(
   options: ModelOptions = {},
 ): TlaModel {
   const { linker, scope } = link(root, find, config);
-  return new ModelBuilder(root, linker, scope, config, options).assemble();
+  const builder = new ModelBuilder(root, linker, scope, config, options);
+  const requests = (): Requests => requestsOf(root, find, config, (it) => builder.named(it));
+  return { ...builder.assemble(), requests };
 }
 
 class ModelBuilder {
@@ -151,7 +156,7 @@ class ModelBuilder {
   }
 
   /** Resolves a name of the configuration. */
-  private named({ name, at }: ConfigName): Goal {
+  named({ name, at }: ConfigName): Goal {
     if (this.scope.lookup(name) === undefined) {
       throw new TlaError(`${name} is not defined in module ${this.root}`, at);
     }

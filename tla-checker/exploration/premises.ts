@@ -2,26 +2,43 @@
 
 import { type ExploreOptions, explore, type TlaResult } from "./explore.ts";
 import { fingerprinting } from "./fingerprint.ts";
-import type { TlaModel } from "./model.ts";
+import { type TlaModel, UNNAMED } from "./model.ts";
+import type { SimulationResult } from "./simulate.ts";
 
 /** The unreduced search visits ten times as many states as the reduced one, within these bounds. */
 const MIN_STATES = 1000;
 const MAX_STATES = 20_000;
 
 /** Reasons why `result` is vacuous or incomplete, as sentences without a full stop. */
-export function gapsOf(model: TlaModel, result: TlaResult): readonly string[] {
-  const { verdict, distinct, liveness } = result;
-  if (verdict !== "exhausted") return [];
-  const { variables, constraints = [], freeVariables: free = [] } = model;
+export function gapsOf(model: TlaModel, result: TlaResult | SimulationResult): readonly string[] {
+  if (result.verdict !== "exhausted" && result.verdict !== "simulated") return [];
+  const { variables, constraints = [], freeVariables: free = [], checksDeadlock } = model;
+  if (variables.length === 0) return [];
   const within = constraints.length === 0 ? "" : " within the constraints";
   const lack = `the subscript of [][Next]_v lacks ${free.join(", ")}`;
+  const { gaps = [], isEmpty = false } = model.requests?.() ?? {};
+  const asksNothing = isEmpty && !checksDeadlock && gaps.length === 0;
   return [
-    ...(distinct === 0 && variables.length > 0 ? [`there is no initial state${within}`] : []),
-    ...(distinct > 0 && liveness?.hasFairBehaviour === false
-      ? [`there is no fair behaviour${within}, so liveness holds vacuously`]
-      : []),
+    ...("distinct" in result ? searchGaps(model, result, within) : []),
+    ...("steps" in result && result.steps === 0 ? [`nothing ever happens${within}`] : []),
     ...(free.length > 0 ? [`${lack}, and steps that change only that were not tried`] : []),
+    ...(asksNothing ? ["the configuration has no INVARIANT or PROPERTY"] : gaps),
   ];
+}
+
+function searchGaps(model: TlaModel, result: TlaResult, within: string): readonly string[] {
+  const { distinct, liveness, actions } = result;
+  if (distinct === 0) return [`there is no initial state${within}`];
+  if (liveness?.hasFairBehaviour === false)
+    return [`there is no fair behaviour${within}, so liveness holds vacuously`];
+  if (distinct === 1) return [`no step leads to a second state${within}`];
+  const { mayNeverHappen = () => true } = model.requests?.() ?? {};
+  const idle = actions.filter(({ generated }) => generated === 0).map(({ name }) => name);
+  if (idle.length === actions.length) return ["no action is ever enabled"];
+  const dead = idle.filter((name) => name !== UNNAMED && !mayNeverHappen(name));
+  if (dead.length === 0) return [];
+  const cure = `correct the guard, or add "\\* _NEVER: ${dead.join(" ")}" to the configuration`;
+  return [`no state enables ${dead.join(" or ")}: ${cure}`];
 }
 
 /**

@@ -3,7 +3,8 @@
  * its constants. Source: Lamport, Specifying Systems, section 14.7.1, and TLC's current keywords.
  *
  * TLC 1.7.4 stops at the keyword `_POSSIBLE`, so witnesses may also stand in a line comment that
- * begins with `_POSSIBLE:`. Without the colon it is a statement that was commented out.
+ * begins with `_POSSIBLE:`. Without the colon it is a statement that was commented out. Actions
+ * that need not happen stand in one that begins with `_NEVER:`.
  */
 
 import { LARGEST } from "./literals.ts";
@@ -52,6 +53,8 @@ export interface ModelConfig {
   readonly postconditions: readonly ConfigName[];
   /** Predicates that some state or step must satisfy. */
   readonly witnesses: readonly ConfigName[];
+  /** Actions that need not happen. */
+  readonly never: readonly ConfigName[];
   /** Null where the file does not say. */
   readonly checkDeadlock: boolean | null;
 }
@@ -114,8 +117,8 @@ export function parseConfig(file: string, text: string): ModelConfig {
       config.checkDeadlock = truth(tokens.take());
     } else throw expected("a keyword such as SPECIFICATION, INVARIANT or CONSTANT", keyword);
   }
-  config.witnesses.push(...tokens.witnesses);
-  return config;
+  config.witnesses.push(...tokens.commented._POSSIBLE);
+  return { ...config, never: tokens.commented._NEVER };
 }
 
 export function emptyConfig(): Draft {
@@ -134,6 +137,7 @@ export function emptyConfig(): Draft {
     alias: null,
     postconditions: [],
     witnesses: [],
+    never: [],
     checkDeadlock: null,
   };
 }
@@ -248,12 +252,12 @@ const TOKEN = new RegExp(
 );
 
 const SPACE = /\s*/y;
-const WITNESS_COMMENT = /^\\\*\s*_POSSIBLE:/;
+const NAMING_COMMENT = /^\\\*\s*(_POSSIBLE|_NEVER):/;
 
 /** The tokens of a file, with one token of lookahead. */
 class Tokens {
-  /** The witnesses in the comments that were skipped so far. */
-  readonly witnesses: ConfigName[] = [];
+  /** The names in the comments that were skipped so far. */
+  readonly commented: Record<"_POSSIBLE" | "_NEVER", ConfigName[]> = { _POSSIBLE: [], _NEVER: [] };
   readonly #source: SourceText;
   #position = 0;
   #next: Token;
@@ -308,7 +312,7 @@ class Tokens {
       if (text.startsWith("\\*", this.#position)) {
         const end = text.indexOf("\n", this.#position);
         const comment = text.slice(this.#position, end === -1 ? text.length : end);
-        this.#readWitnesses(comment);
+        this.#readNames(comment);
         this.#position += comment.length;
       } else if (text.startsWith("(*", this.#position)) {
         this.#position = commentEnd(this.#source, this.#position);
@@ -316,14 +320,15 @@ class Tokens {
     }
   }
 
-  #readWitnesses(comment: string): void {
-    const [marker] = WITNESS_COMMENT.exec(comment) ?? [];
+  #readNames(comment: string): void {
+    const [marker, keyword] = NAMING_COMMENT.exec(comment) ?? [];
     if (marker === undefined) return;
     for (const { 0: name, index } of comment.slice(marker.length).matchAll(/\S+/g)) {
       const start = this.#position + marker.length + index;
       const at = spanOf(this.#source, start, start + name.length);
-      if (!/^\w+$/.test(name)) throw new TlaError(`expected a witness, found ${name}`, at);
-      this.witnesses.push({ name, at });
+      const what = keyword === "_NEVER" ? "an action" : "a witness";
+      if (!/^\w+$/.test(name)) throw new TlaError(`expected ${what}, found ${name}`, at);
+      this.commented[keyword as keyof Tokens["commented"]].push({ name, at });
     }
   }
 }

@@ -184,13 +184,21 @@ function partOf(
 ): Omit<AuditPart, "assumptions"> {
   const reports = [...replays].map(([server, replay]) => replay.report(servers.get(server) ?? []));
   const divergences = [...replays.values()].flatMap((it) => it.divergences);
-  const finished = divergences.length > 0 ? "incomplete" : "verified";
+  const count = reports.reduce((sum, it) => sum + it.steps, 0);
+  const senders = [...facts.withoutJournal].filter((id) => scanned.members.includes(id)).sort();
+  const open = [
+    divergences.length > 0 && "steps of an older kernel were not replayed",
+    senders.length > 0 && `no journal shows what ${senders.join(", ")} did: name every directory`,
+    count === 0 && "the journals have no step",
+  ].filter((it) => it !== false);
+  const finished = open.length > 0 ? "incomplete" : "verified";
   return {
     verdict: violation !== null ? "violated" : yielder.isStopped ? "interrupted" : finished,
+    gaps: violation === null && !yielder.isStopped ? open : [],
     cluster: scanned.cluster,
     servers: reports,
     counts: {
-      steps: reports.reduce((sum, it) => sum + it.steps, 0),
+      steps: count,
       elections: facts.elections,
       votes: facts.votes,
       entries: facts.logs.entries,

@@ -73,8 +73,10 @@ export interface AssumptionReport {
 }
 
 export interface AuditReport {
-  /** `incomplete`: no violation, but some steps of an older kernel could not be replayed. */
+  /** `incomplete`: no violation, but there are `gaps`. */
   readonly verdict: "verified" | "violated" | "interrupted" | "incomplete";
+  /** What was to be checked and was not, as clauses. */
+  readonly gaps: readonly string[];
   readonly cluster: string;
   readonly servers: readonly ServerReport[];
   readonly counts: AuditCounts;
