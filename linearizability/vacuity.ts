@@ -62,12 +62,12 @@ export function canRefuse<State, Input, Output>(
 function lackOfOrder<Input, Output>(answered: History<Input, Output>): string | null {
   const lastStart = answered.reduce((most, it) => Math.max(most, it.invoked), -Infinity);
   const firstEnd = answered.reduce((least, it) => Math.min(least, it.response?.at ?? 0), Infinity);
-  if (answered.length === 1 || firstEnd < lastStart) return null;
   const isOneMoment = answered.every(
     (it) => it.invoked === firstEnd && it.response?.at === firstEnd,
   );
   const hasOneEach = new Set(answered.map(({ process }) => process)).size === answered.length;
-  if (hasOneEach && !isOneMoment) return null;
+  const isTwoClocks = lastStart < firstEnd && !hasOneEach;
+  if (answered.length === 1 || !(isOneMoment || isTwoClocks)) return null;
   return `no operation ends before another begins, so any order would do: ${FINER_CLOCK}`;
 }
 

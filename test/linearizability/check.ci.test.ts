@@ -13,13 +13,13 @@ function verdictOf<State, Input>(
   history: History<Input, Data>,
 ): string {
   const result = checkLinearizability(model, history);
-  if (result.verdict === "linearizable") {
-    for (const { partition, order } of result.linearizations) {
-      const part = history.filter(({ input }) => model.partition?.(input) === partition);
-      expect(validateOrder(model, part, order)).toBeNull();
-    }
+  // The definition knows no vacuous history: each one with an order is linearizable.
+  if (!("linearizations" in result)) return result.verdict;
+  for (const { partition, order } of result.linearizations) {
+    const part = history.filter(({ input }) => model.partition?.(input) === partition);
+    expect(validateOrder(model, part, order)).toBeNull();
   }
-  return result.verdict;
+  return "linearizable";
 }
 
 describe.each(samples)("%s", (_, withSample) => {

@@ -8,8 +8,11 @@ import {
   register,
 } from "../../linearizability/index.ts";
 
-/** A read may return anything, which the register's own `lookahead` does not know. */
-const step: typeof register.step = (value, input) => [input.kind === "write" ? input.value : value];
+/** A read may return any number, which the register's own `lookahead` does not know. */
+const step: typeof register.step = (value, input, output) => {
+  if (input.kind === "write") return [input.value];
+  return typeof output === "number" ? [value] : [];
+};
 
 const ODD_READ: History<RegisterInput, Data> = [
   { process: "a", input: { kind: "write", value: 1 }, invoked: 1, response: { at: 2, output: 1 } },

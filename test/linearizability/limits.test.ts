@@ -90,7 +90,7 @@ describe("what is required of a history", () => {
   const input: QueueInput = { kind: "dequeue" };
 
   it("nothing where there is nothing", () => {
-    expect(checkLinearizability(queue, [])).toMatchObject({ verdict: "linearizable", steps: 0 });
+    expect(checkLinearizability(queue, [])).toMatchObject({ verdict: "incomplete", steps: 0 });
   });
 
   it.each([

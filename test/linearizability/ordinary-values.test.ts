@@ -84,7 +84,8 @@ test("a state may have a cycle, or be a long chain", () => {
   expect(interchangeable(new Link(), new Link())).toBe(false);
   let chain = new Link();
   for (let i = 0; i < 10_000; i++) chain = Object.assign(new Link(), { next: chain });
-  const model = { name: "chain", initial: chain, step: ({ next }: Link) => [next] };
+  const model = { name: "chain", initial: chain, step: (it: Link) => (it.n ? [] : [it.next]) };
+  chain.next.n = 1;
   expect(checkLinearizability(model, [operation(0, 0, 1)]).verdict).toBe("linearizable");
 });
 

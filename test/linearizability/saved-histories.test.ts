@@ -106,7 +106,7 @@ it("integers of JSON are equal exactly where BigInt says so", () => {
 
 it("pairs of jepsen.independent are split on request, and refused otherwise", () => {
   const reading = (key: number) =>
-    edn([...call("write", "[1 5]"), ...call("read", `[${key} nil]`)]);
+    edn([...call("write", "[1 5]"), ...call("read", `[${key} nil]`), ...call("write", "[2 6]")]);
   expect(verdict(reading(2))).toMatch(/^3: .*--independent/);
   expect(verdict(edn([...call("write", "[1 5]"), ...call("cas", "[1 [5 6]]")]))).toContain(
     "--independent",
@@ -123,8 +123,10 @@ it("an event of an unknown logger is not skipped", () => {
   expect(verdict(text)).toContain("3: an event, but not");
 });
 
-it("an EDN history in which only the nemesis acts is linearizable", () => {
-  expect(verdict('[{:process :nemesis :type :info :value {"a" #{"b"}}}]')).toBe("linearizable");
+it("an EDN history in which only the nemesis acts is refused", () => {
+  expect(verdict('[{:process :nemesis :type :info :value {"a" #{"b"}}}]')).toContain(
+    "no operation",
+  );
 });
 
 it.each(["time", "index"])("refuses logs that are joined against their %s", (field) => {

@@ -31,7 +31,8 @@ function searchGaps(model: TlaModel, result: TlaResult, within: string): readonl
   if (distinct === 0) return [`there is no initial state${within}`];
   if (liveness?.hasFairBehaviour === false)
     return [`there is no fair behaviour${within}, so liveness holds vacuously`];
-  if (distinct === 1) return [`no step leads to a second state${within}`];
+  if (distinct === 1 && (model.reductions ?? []).length === 0)
+    return [`no step leads to a second state${within}`];
   const { mayNeverHappen = () => true } = model.requests?.() ?? {};
   const idle = actions.filter(({ generated }) => generated === 0).map(({ name }) => name);
   if (idle.length === actions.length) return ["no action is ever enabled"];

@@ -148,11 +148,11 @@ export class BlindReads {
    */
   #demandsAbsence(miss: Miss, args: readonly Located[], result: unknown): boolean {
     const changes = (set: unknown, isOnlyFirst: boolean): boolean => {
-      let first: unknown;
-      const onMiss: OnMiss = ({ value, place }, key) => {
-        if (place !== miss.holder.place || key !== miss.key) return undefined;
-        first ??= value;
-        return isOnlyFirst && value !== first ? undefined : set;
+      let first: Located | undefined;
+      const onMiss: OnMiss = (holder, key) => {
+        if (holder.place !== miss.holder.place || key !== miss.key) return undefined;
+        first ??= holder;
+        return isOnlyFirst && holder !== first ? undefined : set;
       };
       const changed = this.#resultOf(new WatchedCall(onMiss), args);
       return changed !== result && changed !== TypeError;

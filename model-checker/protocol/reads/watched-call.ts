@@ -11,13 +11,17 @@ export interface Located {
 /** A read of `key` has found nothing in `holder`. The function gets what this returns. */
 export type OnMiss = (holder: Located, key: string, trap: CallableFunction) => unknown;
 
+/**
+ * An object that one process holds in two places stays one object. Equal processes get a stand-in
+ * each, although the search holds them as one object.
+ */
+type StandIns = Map<object, object>;
+
 export class WatchedCall {
   /** Whether the function has looked into any object. */
   hasRead = false;
   readonly #onMiss: OnMiss;
   readonly #isBoxed: (path: string) => boolean;
-  /** An object that is reached in two ways stays one object. */
-  readonly #standIns = new Map<object, object>();
 
   /** A read of a text or a number can be seen only if `isBoxed` has an object stand in for it. */
   constructor(onMiss: OnMiss, isBoxed: (path: string) => boolean = () => false) {
@@ -26,21 +30,24 @@ export class WatchedCall {
   }
 
   /** A stand-in that the function may change without harm to the value. */
-  standInFor(located: Located): unknown {
+  standInFor(located: Located, known: StandIns = new Map()): unknown {
     const { value, path } = located;
     if (!isWatchable(value)) {
       const isPrimitive = typeof value === "string" || typeof value === "number";
-      return isPrimitive && this.#isBoxed(path) ? this.#watched(Object(value), located) : value;
+      return isPrimitive && this.#isBoxed(path)
+        ? this.#watched(Object(value), located, known)
+        : value;
     }
-    const standIn = this.#standIns.get(value) ?? this.#watched(this.#copy(value, located), located);
-    this.#standIns.set(value, standIn);
+    const standIn =
+      known.get(value) ?? this.#watched(this.#copy(value, located, known), located, known);
+    known.set(value, standIn);
     return standIn;
   }
 
   /** The fields of an object or a list get their stand-ins only when they are read. */
-  #copy(value: object, { place, path }: Located): object {
+  #copy(value: object, { place, path }: Located, known: StandIns): object {
     const item = (it: unknown): unknown =>
-      this.standInFor({ value: it, place: place.child(ITEM), path: path + ITEM });
+      this.standInFor({ value: it, place: place.child(ITEM), path: path + ITEM }, known);
     const copyOfContent = (): object => {
       if (Array.isArray(value)) return [...value];
       if (value instanceof Set) return Object.assign(new Set([...value].map(item)), value);
@@ -50,9 +57,10 @@ export class WatchedCall {
     return Object.setPrototypeOf(copyOfContent(), Object.getPrototypeOf(value));
   }
 
-  #watched(copy: object, holder: Located): object {
+  #watched(copy: object, holder: Located, known: StandIns): object {
     const { value, place, path } = holder;
     const needsOwnThis = !isWatchable(value) || (isCollection(value) && !Array.isArray(value));
+    const ofEntries = new Map<string, StandIns>();
     const get = (target: object, key: string | symbol, receiver: object): unknown => {
       this.hasRead = true;
       const found: unknown = Reflect.get(target, key, needsOwnThis ? target : receiver);
@@ -63,7 +71,11 @@ export class WatchedCall {
       if (!isWatchable(value)) return found;
       const child = place.child(key);
       const step = child === place.child(ITEM) ? ITEM : `.${key}`;
-      return this.standInFor({ value: found, place: child, path: path + step });
+      const part = { value: found, place: child, path: path + step };
+      if (part.path.includes(".")) return this.standInFor(part, known);
+      // An entry of an argument, such as one of all processes.
+      if (!ofEntries.has(key)) ofEntries.set(key, new Map());
+      return this.standInFor(part, ofEntries.get(key));
     };
     const has = (target: object, key: string | symbol): boolean => {
       this.hasRead = true;

@@ -120,6 +120,7 @@ export function notingCalls(kernel: Kernel): {
       title: `the property "${property.name}"`,
       call: property.unguarded as (...values: readonly unknown[]) => unknown,
       parameters: PARAMETERS[property.over] ?? [property.over],
+      mayReadNothing: true,
       judge: (field) => (OPTIONAL_FIELDS.includes(field) ? "optional" : null),
     });
     readsOf.set(property.name, reads);

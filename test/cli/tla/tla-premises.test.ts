@@ -9,7 +9,7 @@ const tla = String.raw;
 function check(units: string, config: string): readonly string[] {
   file("P.cfg", `CONSTANTS S = {a, b} A = a B = b ${config}`);
   const head = "---- MODULE P ----\nEXTENDS Integers, TLC\nCONSTANTS S, A, B\nVARIABLES x, y";
-  const path = file("P.tla", `${head}\nStay == UNCHANGED <<x, y>>\n${units}\n====`);
+  const path = file("P.tla", `${head}\nStay == x' = x /\\ y' = 1 - y\n${units}\n====`);
   return ["tla", "check", path];
 }
 
@@ -60,7 +60,7 @@ it.each([
     check(`${spec}\nInv == ${inv}`, "SPECIFICATION Spec INVARIANT Inv");
   const violation = { kind: "invariant", name: "Inv" };
   expect(await quorateJson(claiming("x = 0"))).toMatchObject({ code: 1, violation });
-  expect(await quorateJson(claiming("x = 1"))).toMatchObject({ ...VERIFIED, distinct: 1 });
+  expect(await quorateJson(claiming("x = 1"))).toMatchObject({ ...VERIFIED, distinct: 2 });
 });
 
 it("is incomplete if the subscript leaves a variable free", async () => {

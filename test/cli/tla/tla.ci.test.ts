@@ -80,7 +80,8 @@ describe("quorate tla check, where everything holds", () => {
   });
 
   it("finds modules in the folder of the module and in each --library", async () => {
-    const units = "Base == INSTANCE LayersBase\nVARIABLE x\nInit == x = 0\nNext == UNCHANGED x";
+    const units =
+      "Base == INSTANCE LayersBase\nVARIABLE x\nInit == x = 0\nNext == x' = IF x = 0 THEN 1 ELSE 0";
     const module = written("Libraries", units, "INIT Init NEXT Next");
     expect(await refusalOf(["tla", "check", module])).toMatch(/LayersBase .*FOLDER/);
     const words = ["tla", "check", module, "--library", "/", "--library", MODELS];
@@ -132,7 +133,8 @@ describe("quorate tla check, where something is violated", () => {
 
   it("lets behaviours end with --no-deadlock", async () => {
     const result = await quorateJson([...corner("Deadlock"), "--no-deadlock"]);
-    expect(result).toMatchObject({ code: 0, verdict: "exhausted" });
+    const gaps = ["the configuration has no INVARIANT or PROPERTY"];
+    expect(result).toMatchObject({ violation: null, verdict: "exhausted", gaps });
   });
 
   it("shows what the ALIAS of the configuration makes of a state", async () => {

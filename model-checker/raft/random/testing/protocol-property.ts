@@ -16,13 +16,13 @@ import type { PropertyOf } from "./moves.ts";
 import { refuseUnknown, requireCount } from "./options.ts";
 
 /** The most runs that are added to close a gap, or to reach a witness. */
-const MOST_ADDED_RUNS = 20_000;
+const MOST_ADDED_RUNS = 10_000;
 
 /**
  * The property that a random run of `protocol` keeps every invariant. A run has at most `steps`
  * steps, 200 by default. A failing run throws a shrunk `ProtocolViolation`. No run evaluates
  * `eventually`. While the runs are vacuous, as they are if they have missed a witness, the property
- * adds runs of its own, and fails if 20,000 do not help.
+ * adds runs of its own, and fails if 10,000 do not help.
  * @throws ProtocolError if the protocol is invalid, or has no invariant.
  * @example
  * ```ts

@@ -14,13 +14,15 @@ import { contentsOf, inDirectory, rechained, withLines, write } from "./journals
 
 const stored = (name: string): string => join(import.meta.dirname, "version-1", name);
 
+const ALONE = [expect.stringContaining("no journal shows what")];
+
 it.each([
-  ["cluster", 134],
-  ["ignored", 73],
-])("a journal of format version 1 is audited in full: %s", async (name, steps) => {
-  const { verdict, fault, counts } = await audit({ directories: [stored(name)] });
-  expect({ verdict, fault, steps: counts.steps }).toEqual({
-    verdict: "verified",
+  ["cluster", 134, []],
+  ["ignored", 73, ALONE],
+])("a journal of format version 1 is audited in full: %s", async (name, steps, expected) => {
+  const { gaps, fault, counts } = await audit({ directories: [stored(name)] });
+  expect({ gaps, fault, steps: counts.steps }).toEqual({
+    gaps: expected,
     fault: null,
     steps,
   });
@@ -55,7 +57,7 @@ it("a server whose first run is of format version 1 continues in the current ver
     const after = step(config, state, event);
     writer.stepped(event, after.state, after.effects);
     writer.close();
-    const { verdict, fault, counts } = await audit({ directories: [directory] });
-    expect([verdict, fault, counts.steps]).toEqual(["verified", null, 74]);
+    const { gaps, fault, counts } = await audit({ directories: [directory] });
+    expect([gaps, fault, counts.steps]).toEqual([ALONE, null, 74]);
   });
 });
