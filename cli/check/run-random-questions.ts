@@ -25,6 +25,8 @@ import { randomSettings } from "./settings.ts";
  */
 const DEFAULT = { runs: 3000, seconds: 60 };
 
+const NO_COMMIT = "no run committed an entry (see --runs, the bounds and --kernel)";
+
 /** The `verdict` in JSON of runs that have not passed. */
 const VERDICTS: Partial<Record<Judgement["kind"], string>> = {
   violated: "violated",
@@ -103,7 +105,11 @@ function judgeAnswers(
   return judge({
     violation: broken.length === 0 ? null : `Violated: ${broken.join(", ")}${also}`,
     stop: isCutShort ? { by: stoppedBy === "memory" ? "heap" : stoppedBy, soFar } : null,
-    gaps: [...(open.length > 0 && throws > 0 ? [throwing] : []), ...unseen],
+    gaps: [
+      ...(open.length > 0 && throws > 0 ? [throwing] : []),
+      ...(open.length > 0 && !result.hasCommitted ? [NO_COMMIT] : []),
+      ...unseen,
+    ],
     holds: open.length === 0 ? answers.map(({ property }) => property).join(", ") : tested,
     pass: open.length === 0 ? "Reached" : "Tested",
     caveat: restartCaveat(blind),

@@ -1,6 +1,7 @@
 /** The parts that draw inputs from the whole contract, without the model of a cluster. */
 
 import { counted } from "../../lib/text/format.ts";
+import { realKernel } from "../../model-checker/raft/model/kernel.ts";
 import { titleOf } from "../../model-checker/raft/trace/render/titles.ts";
 import { staleArrivals } from "../../spec/properties/stale-messages.ts";
 import { unreachedGap } from "../common/judge.ts";
@@ -42,7 +43,8 @@ export function stepsPart(runs: number, variant: Variant): Part {
 
 async function sampleSteps(runs: number, variant: Variant): Promise<Outcome> {
   const { fuzzSteps } = await import("../../model-checker/raft/random/testing/index.ts");
-  const found = await fuzzSteps(await kernelOf(variant), { runs, seed: SEED });
+  const kernel = { ...(await kernelOf(variant)), withSessions: realKernel.withSessions };
+  const found = await fuzzSteps(kernel, { runs, seed: SEED });
   const { violation, steps, conforming, servers, entries, reached } = found;
   const figures = { runs: found.runs, steps, conforming, servers, entries };
   if (violation !== null) {
@@ -74,7 +76,8 @@ export function sessionsPart(runs: number, variant: Variant): Part {
   };
   return sampled(claim, variant, async () => {
     const { fuzzSessions } = await import("../../model-checker/raft/random/testing/index.ts");
-    const { violation } = fuzzSessions(await kernelOf(variant), { runs, seed: SEED });
+    const { withSessions } = await kernelOf(variant);
+    const { violation } = fuzzSessions({ ...realKernel, withSessions }, { runs, seed: SEED });
     if (violation === null) return outcome("passed", `No difference in ${counted(runs, "run")}.`);
     return outcome("failed", "Sessions differ from their model.", { output: violation.message });
   });

@@ -111,6 +111,7 @@ export function withProperties(
 export function notingCalls(kernel: Kernel): {
   readonly kernel: Kernel;
   readonly unevaluated: () => readonly string[];
+  readonly blind: (names: readonly string[]) => readonly string[];
   readonly refuseBlind: (names: readonly string[]) => void;
 } {
   const uncalled = new Set(kernel.own?.map(({ name }) => name));
@@ -132,11 +133,13 @@ export function notingCalls(kernel: Kernel): {
     };
     return { ...property, holds } as OwnProperty;
   });
+  const blind = (names: readonly string[]): readonly string[] =>
+    names.flatMap((name) => readsOf.get(name)?.gaps ?? []);
   const refuseBlind = (names: readonly string[]): void => {
-    const gaps = names.flatMap((name) => readsOf.get(name)?.gaps ?? []);
+    const gaps = blind(names);
     if (gaps.length > 0) throw new PropertyError(gaps.join("; and "));
   };
-  return { kernel: carrying(kernel, own), unevaluated: () => [...uncalled], refuseBlind };
+  return { kernel: carrying(kernel, own), unevaluated: () => [...uncalled], blind, refuseBlind };
 }
 
 function validateProperty(property: unknown, others: readonly OwnProperty[]): string | null {

@@ -65,6 +65,24 @@ describe("random runs", () => {
     expect(await quorateJson(command)).toMatchObject({ code: 1, verdict: "incomplete" });
   });
 
+  it("are incomplete if no run commits anything", async () => {
+    const idle = fileOf("export const step = (_, state) => ({ state, effects: [] });", "mjs");
+    const own = flags("--random --runs 20 --properties own --kernel");
+    const { code, stdout } = await quorate([...asking(NEVER), ...own, idle]);
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/^Incomplete.*no run committed/s)]);
+  });
+
+  it("soon begin a request while others are under way", async () => {
+    const overlap = `reachable("server", "Overlap", "", ({ state }) => {
+      if (state?.role.kind !== "leader" || state.role.transferTo === null) return false;
+      const { voters, outgoingVoters } = state.configurations.at(-1).configuration;
+      const isVoter = [...voters, ...outgoingVoters].includes(state.role.transferTo);
+      return !isVoter && state.role.reads.round !== null;
+    })`;
+    const result = await quorateJson([...asking(overlap), "--random"]);
+    expect(result).toMatchObject({ code: 0, verdict: "reached" });
+  });
+
   it('say "Tested" of a goal that they do not reach, and never "no"', async () => {
     const { code, stdout } = await quorate([
       ...asking(NEVER),

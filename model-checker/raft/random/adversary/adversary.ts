@@ -12,7 +12,7 @@ import type { PropertySelection } from "../../model/property-selection.ts";
 import { type Action, enabledActions } from "../../model/world.ts";
 import { dividedCore } from "./live-quorum.ts";
 import { checkLiveness } from "./liveness.ts";
-import { overlap } from "./overlap.ts";
+import { overlap, settle } from "./overlap.ts";
 import { forwardRead, overtakeWrite, readAtNewLeader, readPreludes } from "./server-tactics.ts";
 import { act, type Simulation, startSimulation } from "./simulate.ts";
 import {
@@ -166,8 +166,11 @@ export function playChoices(run: Simulation, { choices, weights }: Plan): void {
     if (run.violation !== null) return;
     const name = kindFor(weights, kind);
     // Overlaps are too many to list, so the number is a seed.
-    if (name === "overlap") overlap(run, randomIntegers(which));
-    else {
+    if (name === "overlap") {
+      const draw = randomIntegers(which);
+      settle(run, draw);
+      overlap(run, draw);
+    } else {
       const tactics = tacticsFor(run, name);
       tactics[which % tactics.length]?.(run);
     }

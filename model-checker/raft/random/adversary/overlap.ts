@@ -11,6 +11,7 @@ import { act, type Simulation } from "./simulate.ts";
 import { stabilize } from "./stabilize.ts";
 import {
   allBut,
+  campaigns,
   crashAndRestart,
   elect,
   isReplicating,
@@ -127,6 +128,23 @@ export function overlap(run: Simulation, draw: Draw): void {
     deliverSome({ ...scene, subject }, oneOf(draw, [0, 0, 0, 1, 2, 4, 8, 16]));
   }
   for (const limit of [8, 16]) deliverSome({ run, draw, leader: first, subject }, draw(limit + 1));
+}
+
+/** Ends the faults and the requests so far, under which a leader would refuse most new requests. */
+export function settle(run: Simulation, draw: Draw): void {
+  const names = serverNames(run.world.bounds);
+  if (run.world.network.partition !== null) act(run, { kind: "heal" });
+  for (const server of names) act(run, { kind: "restart", server });
+  for (const server of leaders(run)) {
+    const role = stateOf(run, server)?.role;
+    const isHandingOver = role?.kind === "leader" && role.transferTo !== null;
+    act(run, { kind: isHandingOver ? "timeout" : "heartbeat", server });
+  }
+  stabilize(run, names, isReplicating, LONG);
+  for (let tries = 0; tries < 3 && leaders(run).length === 0; tries++) {
+    const campaign = oneOf(draw, campaigns(run));
+    if (campaign !== undefined) elect(campaign, true)(run);
+  }
 }
 
 function deliverSome(scene: Scene, limit: number): void {

@@ -221,7 +221,7 @@ export const FOCUSES: readonly Focus[] = [
   },
   // Requests begin while others are under way.
   {
-    tactics: ["elect", "overlap"],
+    tactics: ["overlap"],
     bounds: {
       reads: UNBOUNDED,
       snapshots: UNBOUNDED,

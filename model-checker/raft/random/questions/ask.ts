@@ -83,6 +83,8 @@ export interface AskResult {
   readonly stoppedBy: StopReason | "runs" | null;
   /** The runs that ended where the kernel threw, while no property of ours was evaluated. */
   readonly throws: number;
+  /** False if no run got as far as a commit, so that the properties saw next to nothing. */
+  readonly hasCommitted: boolean;
   readonly runs: number;
   readonly actions: number;
   readonly seconds: number;
@@ -99,7 +101,7 @@ export async function ask(options: AskOptions): Promise<AskResult> {
   const inquiry = new Inquiry({ ...options, kernel });
   const counts = { distinct: 0, generated: 0, depth: 0, queue: 0 };
   const ended = await clock.finish(inquiry.makeRuns(counts), counts);
-  const { answers, open, throws } = inquiry;
+  const { answers, open, throws, hasCommitted } = inquiry;
   const limit = "stoppedBy" in ended ? ended.stoppedBy : "runs";
   if (limit === "runs" || limit === "seconds") refuseBlind(open.map(({ name }) => name));
   return {
@@ -108,6 +110,7 @@ export async function ask(options: AskOptions): Promise<AskResult> {
     unevaluated: unevaluated(),
     stoppedBy: open.length === 0 ? null : limit,
     throws,
+    hasCommitted,
     runs: counts.distinct,
     actions: counts.generated,
     seconds: clock.seconds,
@@ -118,6 +121,7 @@ class Inquiry {
   readonly answers: Counterexample[] = [];
   open: readonly OwnProperty[];
   throws = 0;
+  hasCommitted = false;
   readonly #options: AskOptions;
   readonly #draw: Draw;
   readonly #points = new BranchPoints();
@@ -154,6 +158,7 @@ class Inquiry {
       this.#points.note(outcome, { start, world: outcome.world, actions, length: actions.length });
     const length = oneOf(draw, point === null ? FRESH_LENGTHS : BRANCH_LENGTHS);
     play(run, draw, weights, Math.min(length, longest));
+    this.hasCommitted ||= run.world.environment.history.committed.length > 0;
     if (run.violation === KERNEL_INVARIANTS && this.#properties === "own") this.throws++;
     else if (run.violation !== null) this.#note(this.#shrunk(run, run.violation, start));
     return actions.length - (point?.length ?? 0);

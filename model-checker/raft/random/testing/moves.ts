@@ -2,6 +2,7 @@
 import * as fc from "fast-check";
 import { randomIntegers } from "../../../../lib/tables/random-numbers.ts";
 import { refuseUnknown, requireCount } from "./options.ts";
+import { printedAs } from "./printed.ts";
 
 /** A synchronous property. Versions 4 and 5 of fast-check have different names for its type. */
 export type PropertyOf<T> = ReturnType<typeof fc.property<[T]>>;
@@ -9,11 +10,8 @@ export type PropertyOf<T> = ReturnType<typeof fc.property<[T]>>;
 /** One number for the start of a run and one for each move, which resolves it against its state. */
 export function moves(count: number): fc.Arbitrary<readonly number[]> {
   const numbers = fc.array(fc.integer(), { minLength: count + 1, maxLength: count + 1 });
-  const text = { value: (): string => `a run of ${count} moves` };
   // A run ends at its first wrong step, and that step is the counterexample.
-  return fc
-    .noShrink(fc.noBias(numbers))
-    .map((it) => Object.defineProperty(it, fc.toStringMethod, text));
+  return fc.noShrink(fc.noBias(numbers)).map((it) => printedAs(it, `a run of ${count} moves`));
 }
 
 export interface SeededRuns {

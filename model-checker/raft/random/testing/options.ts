@@ -3,6 +3,10 @@ import * as kernelModule from "../../../../kernel/index.ts";
 import { type Kernel, realKernel } from "../../model/kernel.ts";
 import { misspelledExport } from "../../model/misspelled-export.ts";
 
+const PARTS = Object.keys(realKernel) as (keyof Kernel)[];
+/** A whole module has too many exports for a message. */
+const MOST_NAMED = 3;
+
 /** @throws RangeError for an option that nothing would read. */
 export function refuseUnknown(options: object, known: readonly string[]): void {
   const unknown = Object.keys(options).find((name) => !known.includes(name));
@@ -34,17 +38,38 @@ export function refuseOwnProperties(kernel: Kernel, test: string): void {
   );
 }
 
+function replacedIn(kernel: Kernel): readonly (keyof Kernel)[] {
+  return PARTS.filter((name) => kernel[name] !== realKernel[name]);
+}
+
+/** @throws TypeError if `kernel` has changed functions, and `test` calls none of them. */
+export function refuseUncalled(
+  kernel: Kernel,
+  test: string,
+  isCalled: (name: keyof Kernel) => boolean,
+): void {
+  const replaced = replacedIn(kernel);
+  if (replaced.length === 0 || replaced.some(isCalled)) return;
+  throw new TypeError(
+    `${test} never calls your ${replaced.join(", ")}, and would test only quorate's own code: ` +
+      "use kernelProperty",
+  );
+}
+
 /** In `{ ...realKernel, ...yours }`, a wrong name leaves the real kernel, which passes. */
 function refuseUnusedExports(kernel: Kernel): void {
-  const parts = Object.keys(realKernel) as (keyof Kernel)[];
-  const replaced = parts.filter((name) => kernel[name] !== realKernel[name]);
+  const replaced = replacedIn(kernel);
   const others = Object.keys(kernel).filter((name) => !(name in realKernel) && name !== "own");
   const typo = misspelledExport(others, replaced);
   if (typo !== null) throw new TypeError(typo);
   // All of `quorate/kernel`, spread into the object, is the real kernel on purpose.
-  const isRealModule = Object.keys(kernelModule).every((name) => name in kernel);
+  const isRealModule = Object.entries(kernelModule).every(
+    ([name, value]) => Reflect.get(kernel, name) === value,
+  );
   if (replaced.length > 0 || others.length === 0 || isRealModule) return;
+  const named = others.length > MOST_NAMED ? [...others.slice(0, MOST_NAMED), "..."] : others;
   throw new TypeError(
-    `${others.join(", ")} would not be checked: the kernel replaces none of ${parts.join(", ")}`,
+    `${named.join(", ")} would not be checked: the kernel replaces none of ${PARTS.join(", ")}. ` +
+      "In { ...realKernel, ...yours }, yours must come last",
   );
 }

@@ -6,8 +6,10 @@ import { type PropertySelection, propertySelections } from "../../model/property
 import type { Action, World } from "../../model/world.ts";
 import { type Plan, simulate } from "../adversary/adversary.ts";
 import { type Coverage, CoverageCounter } from "./coverage.ts";
+import { Gaps } from "./gaps.ts";
 import { checked, type PropertyOf } from "./moves.ts";
 import { refuseUnknown, requireKernel } from "./options.ts";
+import { printedAs } from "./printed.ts";
 import { type ScheduleOptions, schedules } from "./schedules.ts";
 import { shrinkRun } from "./shrink-run.ts";
 import { KernelViolation } from "./violation.ts";
@@ -30,6 +32,8 @@ export type KernelProperty = PropertyOf<Plan> & { coverage(): Coverage };
  * The property that `kernel` keeps every safety property after every step of a random schedule, and
  * that the cluster converges once faults stop. A failing run throws a shrunk `KernelViolation`.
  * It checks the invariants of `withProperties` too, and `coverage` says which goals it reached.
+ * While the runs have given one of those nothing to judge, the property adds runs of its own, and
+ * fails if 300 do not help.
  * @throws RangeError for an impossible option, and TypeError for an incomplete kernel.
  * @example
  * ```ts
@@ -57,15 +61,20 @@ export function kernelProperty(
     throw new RangeError('properties: "own" needs withProperties');
   }
   const counter = new CoverageCounter(goalsOf(kernel));
+  const gaps = new Gaps(kernel, properties, counter);
   // Removing actions gives shorter counterexamples than shrinking the numbers that chose them.
-  const plans = fc.noShrink(schedules(size)).map((plan) => {
-    const text = (): string => `a schedule of ${plan.bounds.servers} voters`;
-    return Object.defineProperty(plan, fc.toStringMethod, { value: text });
-  });
-  const property = fc.property(plans, (plan) => {
-    const run = simulate(plan, counter.reached, kernel, properties);
+  const plans = fc
+    .noShrink(schedules(size))
+    .map((plan) => printedAs(plan, `a schedule of ${plan.bounds.servers} voters`));
+  const test = (plan: Plan): void => {
+    const run = simulate(plan, counter.reached, gaps.kernel, properties);
     counter.count(run);
     if (run.violation !== null) throw new KernelViolation(shrink ? shrinkRun(plan, run) : run);
+  };
+  const property = fc.property(plans, (plan) => {
+    test(plan);
+    const seed = plan.choices.flat().reduce((sum, it) => sum + it, 0);
+    gaps.close((added) => fc.sample(plans, { seed: seed + added, numRuns: 1 }).forEach(test));
   });
   return Object.assign(property, { coverage: () => counter.coverage });
 }

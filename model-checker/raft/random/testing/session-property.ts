@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import type { Kernel } from "../../model/kernel.ts";
 import { SessionMismatch, SessionRun } from "../steps/sessions.ts";
 import { checked, moves, type PropertyOf, type SeededRuns } from "./moves.ts";
-import { refuseOwnProperties, requireKernel } from "./options.ts";
+import { refuseOwnProperties, refuseUncalled, requireKernel } from "./options.ts";
 
 const MOVES = 150;
 /** So many operations are shown. */
@@ -31,6 +31,7 @@ export class SessionViolation extends Error {
 export function sessionProperty(kernel: Kernel): PropertyOf<readonly number[]> {
   requireKernel(kernel);
   refuseOwnProperties(kernel, "sessionProperty");
+  refuseUncalled(kernel, "sessionProperty", (name) => name === "withSessions");
   return fc.property(moves(MOVES), ([first = 0, ...rest]) => {
     const run = new SessionRun(kernel, first);
     try {

@@ -18,7 +18,7 @@ import {
 import { LongRun, type Stepper } from "../steps/long-run.ts";
 import { type Coverage, coverageOf } from "./coverage.ts";
 import { checked, moves, type PropertyOf, type SeededRuns } from "./moves.ts";
-import { refuseOwnProperties, requireKernel } from "./options.ts";
+import { refuseOwnProperties, refuseUncalled, requireKernel } from "./options.ts";
 import { StepViolation } from "./step-violation.ts";
 
 /** The moves of one run. Each is a fault or a request, and some dozen steps. */
@@ -48,6 +48,7 @@ export type StepProperty = PropertyOf<readonly number[]> & {
 export async function stepProperty(kernel: Kernel): Promise<StepProperty> {
   requireKernel(kernel);
   refuseOwnProperties(kernel, "stepProperty");
+  refuseUncalled(kernel, "stepProperty", (name) => name !== "withSessions");
   const conformance = new StepConformance(await readSpecification());
   const counts = { runs: 0, steps: 0, servers: 0, entries: 0 };
   let unreached = SITUATIONS;
