@@ -109,7 +109,7 @@ function heldBack({ run, draw, subject }: Scene): (message: Message) => boolean 
   ]);
 }
 
-/** Begins a few requests, and delivers some messages after each. Without a leader it does nothing. */
+/** Begins a few requests, and delivers some messages after each. It needs a leader. */
 export function overlap(run: Simulation, draw: Draw): void {
   const names = serverNames(run.world.bounds);
   const subject = oneOf(draw, names);

@@ -1,4 +1,4 @@
-/** A test of the user's own properties must not pass because its runs gave them nothing to judge. */
+/** The user's own properties must not pass because the runs gave them nothing to judge. */
 import { counted } from "../../../../lib/text/format.ts";
 import type { Kernel } from "../../model/kernel.ts";
 import { notingCalls, PropertyError } from "../../model/own-properties.ts";

@@ -26,7 +26,7 @@ function failureOf(own: Own, kernel = realKernel, options = {}): string | null {
   return failed ? (errorInstance as Error).message : null;
 }
 
-const termsRise = (view: "step" | "restart") =>
+const termsRise = <View extends "step" | "restart">(view: View) =>
   invariant(view, `Terms Rise At A ${view}`, "", (_, { after }) => after.currentTerm >= 0);
 const fewLeaders = (most: number) =>
   reachable("cluster", "Leaders", "", (all) => {
