@@ -69,7 +69,7 @@ describe("random runs", () => {
     const idle = fileOf("export const step = (_, state) => ({ state, effects: [] });", "mjs");
     const own = flags("--random --runs 20 --properties own --kernel");
     const { code, stdout } = await quorate([...asking(NEVER), ...own, idle]);
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/^Incomplete.*no run committed/s)]);
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/^Incomplete.*no run committed/m)]);
   });
 
   it("soon begin a request while others are under way", async () => {
