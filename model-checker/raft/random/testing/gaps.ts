@@ -26,16 +26,16 @@ export class Gaps {
 
   /**
    * fast-check does not tell a property which run is its last. So no run may end with a gap: this
-   * calls `addRun` with 0, 1, 2 and so on, until there is none.
+   * calls `addRun` until there is none.
    * @throws PropertyError if one stays open.
    */
-  close(addRun: (count: number) => void): void {
+  close(addRun: () => void): void {
     for (let added = 0, open = this.#open(); open.length > 0; added++, open = this.#open()) {
       if (added === MOST_ADDED_RUNS) {
         const runs = counted(this.#counter.coverage.runs, "run");
         throw new PropertyError(`Incomplete after ${runs}: ${open.join("; and ")}`);
       }
-      addRun(added);
+      addRun();
     }
   }
 

@@ -35,6 +35,15 @@ export function checked<T, V>(
   return failure.error;
 }
 
+/** For drawing values at once: from version 5 on, `fc.sample` gives a promise. */
+export function randomOf(seed: number): fc.Random {
+  const draw = randomIntegers(seed);
+  const next = (): number => draw(2 ** 32) | 0;
+  // The first releases of version 4 call `unsafeNext`.
+  const numbers = { next, unsafeNext: next, clone: (): object => numbers };
+  return new fc.Random(numbers as never);
+}
+
 /** Only version 4 has a synchronous runner. Our properties need no shrinking, so a loop does. */
 function firstFailure<T>(
   property: PropertyOf<T>,
@@ -45,9 +54,7 @@ function firstFailure<T>(
     const { failed, errorInstance } = check(property, { numRuns: runs, seed });
     return failed ? { error: errorInstance } : null;
   }
-  const draw = randomIntegers(seed);
-  const numbers = { next: (): number => draw(2 ** 32) | 0, clone: (): object => numbers };
-  const random = new fc.Random(numbers as never);
+  const random = randomOf(seed);
   for (let run = 0; run < runs; run++) {
     const failure = property.run(property.generate(random, run).value);
     if (failure !== null) return "error" in failure ? failure : { error: failure };

@@ -7,7 +7,7 @@ import type { Action, World } from "../../model/world.ts";
 import { type Plan, simulate } from "../adversary/adversary.ts";
 import { type Coverage, CoverageCounter } from "./coverage.ts";
 import { Gaps } from "./gaps.ts";
-import { checked, type PropertyOf } from "./moves.ts";
+import { checked, type PropertyOf, randomOf } from "./moves.ts";
 import { refuseUnknown, requireKernel } from "./options.ts";
 import { printedAs } from "./printed.ts";
 import { type ScheduleOptions, schedules } from "./schedules.ts";
@@ -73,8 +73,8 @@ export function kernelProperty(
   };
   const property = fc.property(plans, (plan) => {
     test(plan);
-    const seed = plan.choices.flat().reduce((sum, it) => sum + it, 0);
-    gaps.close((added) => fc.sample(plans, { seed: seed + added, numRuns: 1 }).forEach(test));
+    const random = randomOf(plan.choices.flat().reduce((sum, it) => sum + it, 0));
+    gaps.close(() => test(plans.generate(random, undefined).value));
   });
   return Object.assign(property, { coverage: () => counter.coverage });
 }
