@@ -2,6 +2,7 @@
 import * as fc from "fast-check";
 import { randomIntegers } from "../../../../lib/tables/random-numbers.ts";
 import { refuseUnknown, requireCount } from "./options.ts";
+import { printedAs } from "./printed.ts";
 
 /** A synchronous property. Versions 4 and 5 of fast-check have different names for its type. */
 export type PropertyOf<T> = ReturnType<typeof fc.property<[T]>>;
@@ -9,11 +10,8 @@ export type PropertyOf<T> = ReturnType<typeof fc.property<[T]>>;
 /** One number for the start of a run and one for each move, which resolves it against its state. */
 export function moves(count: number): fc.Arbitrary<readonly number[]> {
   const numbers = fc.array(fc.integer(), { minLength: count + 1, maxLength: count + 1 });
-  const text = { value: (): string => `a run of ${count} moves` };
   // A run ends at its first wrong step, and that step is the counterexample.
-  return fc
-    .noShrink(fc.noBias(numbers))
-    .map((it) => Object.defineProperty(it, fc.toStringMethod, text));
+  return fc.noShrink(fc.noBias(numbers)).map((it) => printedAs(it, `a run of ${count} moves`));
 }
 
 export interface SeededRuns {
@@ -37,6 +35,15 @@ export function checked<T, V>(
   return failure.error;
 }
 
+/** For drawing values at once: from version 5 on, `fc.sample` gives a promise. */
+export function randomOf(seed: number): fc.Random {
+  const draw = randomIntegers(seed);
+  const next = (): number => draw(2 ** 32) | 0;
+  // The first releases of version 4 call `unsafeNext`.
+  const numbers = { next, unsafeNext: next, clone: (): object => numbers };
+  return new fc.Random(numbers as never);
+}
+
 /** Only version 4 has a synchronous runner. Our properties need no shrinking, so a loop does. */
 function firstFailure<T>(
   property: PropertyOf<T>,
@@ -47,9 +54,7 @@ function firstFailure<T>(
     const { failed, errorInstance } = check(property, { numRuns: runs, seed });
     return failed ? { error: errorInstance } : null;
   }
-  const draw = randomIntegers(seed);
-  const numbers = { next: (): number => draw(2 ** 32) | 0, clone: (): object => numbers };
-  const random = new fc.Random(numbers as never);
+  const random = randomOf(seed);
   for (let run = 0; run < runs; run++) {
     const failure = property.run(property.generate(random, run).value);
     if (failure !== null) return "error" in failure ? failure : { error: failure };
