@@ -1,4 +1,5 @@
 /** Servers that have applied the same commands must have the same state, and a snapshot of it. */
+
 import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../shell/interfaces/error-message.ts";
 import type { Finding } from "../agreement.ts";
@@ -30,7 +31,7 @@ interface Look {
   readonly text: string;
 }
 
-/** Null once each server that runs has been seen with the state of the first. */
+/** Null once each server that runs has been seen with the state of one before it. */
 export async function compareStates(
   holders: () => readonly Holder[],
   process: Process,
@@ -50,9 +51,10 @@ export async function compareStates(
         return { rule: "Your State Machine", what, details: [], cause: error };
       }
     }
-    const [first, ...others] = looks;
+    const others = looks.slice(1);
     for (const other of others) {
-      if (other.index !== first?.index) continue;
+      const first = looks.find(({ index }) => index === other.index) as Look;
+      if (first === other) continue;
       if (isSame(first, other)) equal.add(other.id);
       else if (!equal.has(other.id))
         [finding, differences] = [differs(first, other), differences + 1];

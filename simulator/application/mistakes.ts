@@ -25,5 +25,6 @@ export function isAssertion(error: unknown): boolean {
 export function isMistake(error: unknown): boolean {
   const { name, message, code } = Object(error);
   if (isAssertion(error) || name === "ReferenceError") return true;
+  if (name === "RangeError") return message === "Maximum call stack size exceeded";
   return name === "TypeError" && (code === "ERR_INVALID_ARG_TYPE" || OF_JAVASCRIPT.test(message));
 }

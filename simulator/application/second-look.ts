@@ -46,13 +46,9 @@ export class SecondLook {
     const calmRuns: ApplicationRun[] = [];
     let suspects = suspectsAfter(run);
     while (suspects.length > 0 && calmRuns.length < CALM_RUNS) {
-      const calm = await runApplication(
-        this.#application,
-        this.#calm(plan, calmRuns.length),
-        "shown",
-      );
-      // The search will find that failure, and shrink it.
-      if (calm.finding !== null) return null;
+      const calmPlan = this.#calm(plan, calmRuns.length);
+      // Its own failure does not count: a test may assert that some fault has happened.
+      const calm = await runApplication(this.#application, calmPlan, "shown");
       calmRuns.push(calm);
       suspects = suspectsAfter(calm);
     }

@@ -24,6 +24,12 @@ const RESTART_DELAY = 100;
 /** How often `read` looks for a leader, in milliseconds. */
 const POLL_INTERVAL = 10;
 
+/** The rules that these errors in the log of a server break. */
+const RULES: Readonly<Record<string, string>> = {
+  snapshot: "Your State Machine",
+  diverged: "Replicas Agree",
+};
+
 interface Running extends Life {
   server?: AnyServer;
   readonly release: Release;
@@ -81,9 +87,12 @@ export class Servers {
       this.#slots.get(id)?.life?.serverProcess ?? scheduler.root;
     this.network = new SimulatedNetwork(plan.seed, recorder, processOf);
     this.calls = new Calls(this.network, recorder);
-    const error: Logger["error"] = (text, { event }) => {
-      if (event !== "snapshot") recorder.trace(text);
-      else recorder.find({ rule: "Your State Machine", what: text, details: [] });
+    const error: Logger["error"] = (what, { event, server }) => {
+      // A rollback may come just too late. That server is upgraded again in the end.
+      const isOld = this.#slots.get(server)?.life?.release !== this.#newest;
+      const rule = event === "diverged" && isOld ? undefined : RULES[event];
+      if (rule === undefined) recorder.trace(what);
+      else recorder.find({ rule, what, details: [] });
     };
     this.local = new LocalCluster<unknown, unknown>({
       ...(plan.seed % 2 === 0 && { snapshots: FREQUENT_SNAPSHOTS }),

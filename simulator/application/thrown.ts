@@ -10,7 +10,8 @@ import { isMistake } from "./mistakes.ts";
 type ThrowWatcher = (mistake: unknown) => void;
 
 const ROOT = new URL("../..", import.meta.url).pathname.replace(/[^\w/]/g, ".");
-const ASSERTS = /^node:(?:internal\/)?assert|\/node_modules\/(?:chai|expect|vitest|@vitest)\//;
+const ASSERTS =
+  /^node:(?:internal\/)?assert|\/node_modules\/(?:chai|expect|vitest|@vitest\/expect)\//;
 /** Libraries throw and catch for reasons of their own. */
 const LIBRARY = new RegExp(
   `^node:|/node_modules/|${ROOT}(?:dist|host|kernel|lib|shell|simulator|state-machine)/`,

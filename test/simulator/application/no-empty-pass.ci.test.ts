@@ -228,6 +228,12 @@ describe("a run fails", () => {
       { ...THREE, machine: { initial: 0, apply: () => ({ state: Math.random(), response: 0 }) } },
     ],
     [
+      "if apply throws on one server only",
+      calling(add),
+      /^Replicas Agree: n\d serves nobody/,
+      { ...THREE, machine: (id: string) => stumbling(() => id === "n3" && raise(Error("no"))) },
+    ],
+    [
       "if the state has no snapshot",
       calling(add),
       /^Your State Machine: .*no-snapshot/,
