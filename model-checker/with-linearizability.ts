@@ -95,7 +95,7 @@ export function withLinearizability<State, Input, Output, P, M, I = string, V = 
       "a call is answered": { over: "history", holds: hasAnswer },
       "the model checks an answer, as it does that of a read": {
         over: "history",
-        holds: explained(hasCheckedAnswer, () => null),
+        holds: hasCheckedAnswer,
       },
     },
   };

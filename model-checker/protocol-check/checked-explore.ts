@@ -34,7 +34,7 @@ export function explore<S, A = string>(
       const property = model.violation(state, previous, action);
       if (property === undefined) throw new TypeError("violation returns nothing: return null");
       hasStep ||= previous !== null;
-      if (!reads.isDone) reads.watch([state, previous, action]);
+      reads.offer([state, previous, action]);
       return property;
     },
     sometimes: Object.fromEntries(

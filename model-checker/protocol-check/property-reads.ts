@@ -61,7 +61,8 @@ export class PropertyReads {
   watcherOf(part: Part, name: string): Watch {
     const property = this.#own[part]?.[name] as AnyProperty;
     const { over, holds } = property;
-    if (isExplained(holds)) return () => {};
+    // A witness that reads nothing is not reached.
+    if (part === "sometimes" || isExplained(holds)) return () => {};
     const seesViews = this.#own.view !== undefined && SEE_VIEWS.includes(over);
     const reads = new BlindReads({
       title: JSON.stringify(name),
@@ -69,17 +70,19 @@ export class PropertyReads {
       parameters: PARAMETERS_OF_HOLDS[over],
       names: this.#names,
       ...(over === "step" && { sample: ANY_STEP }),
+      unpack: ([subject, ...rest]) => [
+        mapSubject(over, subject, this.#unpack),
+        ...rest.map(this.#unpack),
+      ],
+      // A dropped field may be read only in a rare state.
+      watchesAll: seesViews,
       judge: (field) => {
         if (seesViews && this.#viewed.hasAnywhere(field)) return "dropped";
         return this.#afterRestart().hasAnywhere(field) ? "optional" : null;
       },
     });
     this.#all.push(reads);
-    return ([subject, ...rest]) => {
-      // A dropped field may be read only in a rare state, so every call on views is watched.
-      if (reads.isDone && !seesViews) return;
-      reads.watch([mapSubject(over, subject, this.#unpack), ...rest.map(this.#unpack)]);
-    };
+    return (values) => reads.offer(values);
   }
 
   /** A field that only a restart sets is no mistake in a check without crashes. */

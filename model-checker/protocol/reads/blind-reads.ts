@@ -18,6 +18,9 @@ export interface Watched {
   readonly names?: readonly string[];
   /** A first argument with the fields that may be read although no real one has them. */
   readonly sample?: unknown;
+  /** Converts the offered arguments to those of `call`. */
+  readonly unpack?: (values: readonly unknown[]) => readonly unknown[];
+  readonly watchesAll?: boolean;
   readonly mayReadNothing?: boolean;
   /** Why a field of this name is absent, if that is known. */
   readonly judge?: (field: string) => "optional" | "dropped" | null;
@@ -33,10 +36,15 @@ interface Miss {
 
 /** Parameters that have the fields of an earlier one. */
 const SAME_KIND: Readonly<Record<string, string>> = { other: "one", previous: "state" };
-/** So many calls are watched in any case. Later ones are while there is a gap. */
-const FIRST = 1000;
+/**
+ * A watched call costs as much as dozens of others. So the first are all watched, and then ever
+ * fewer up to the last, unless there is a gap that a later call may close.
+ */
+const FIRST = 100;
+const GROWTH = 1.1;
+const LAST = 10_000;
 /** So many calls are also made with objects in the place of texts and numbers. */
-const FIRST_BOXED = 20;
+const FIRST_BOXED = 8;
 /** What an absent field might be if it were set: a flag, and a count or a collection. */
 const SET_VALUES = [true, { length: 1, size: 1, valueOf: () => 1 }];
 const FIELD_NAME = /^(?!null$|undefined$)[\p{L}_$][\p{L}\d_$]*$/u;
@@ -53,6 +61,10 @@ export class BlindReads {
   #open: Miss[] = [];
   #calls = 0;
   #hasRead: boolean;
+  #next = 0;
+  /** The arguments whose fields are not in the places yet. */
+  #unnoted: (readonly unknown[])[] = [];
+  #isInDoubt = false;
   #isDone = false;
 
   constructor(watched: Watched) {
@@ -61,26 +73,42 @@ export class BlindReads {
     const isEntry = (key: string): boolean => this.#isEntry(key);
     for (const name of watched.parameters)
       this.#roots.set(name, this.#roots.get(SAME_KIND[name] ?? "") ?? new Place(isEntry));
-    this.#located([])[0]?.place.note(watched.sample);
+    this.#roots.get(watched.parameters[0] ?? "")?.note(watched.sample);
   }
 
-  /** Whether enough calls were watched. Once one is left out, no later one may be watched. */
-  get isDone(): boolean {
-    return this.#isDone;
+  /** Takes the arguments of a real call, and watches a sample of such calls. */
+  offer(values: readonly unknown[]): void {
+    const calls = ++this.#calls;
+    if (this.#isDone) return;
+    if (calls < this.#next && !this.#isInDoubt && !this.#watched.watchesAll) {
+      this.#unnoted.push(values);
+      return;
+    }
+    this.#watch(values);
+    this.#next = calls < FIRST ? 0 : calls * GROWTH;
+    this.#isDone = calls >= LAST && !this.#isInDoubt && !this.#watched.watchesAll;
+    if (this.#isDone) this.#unnoted = [];
   }
 
-  /** Watches one call. */
-  watch(values: readonly unknown[]): void {
+  #watch(values: readonly unknown[]): void {
     const args = this.#located(values);
-    for (const { place, value } of args) place.note(value);
     const missed = new Set<Miss>();
     const call = new WatchedCall(this.#noting(missed));
     const result = this.#resultOf(call, args);
-    this.#hasRead ||= call.hasRead || !isWatchable(values[0]);
-    if (++this.#calls <= FIRST_BOXED) this.#watchBoxed(args);
-    for (const miss of missed) miss.isDemand ||= this.#demandsAbsence(miss, args, result);
+    this.#hasRead ||= call.hasRead || !isWatchable(args[0]?.value);
+    if (this.#calls <= FIRST_BOXED) this.#watchBoxed(args);
+    this.#unnoted.push(values);
+    if (this.#open.length > 0) this.#noteFields();
     this.#open = this.#open.filter(({ holder, key }) => !holder.place.fields.has(key));
-    this.#isDone = this.#calls >= FIRST && this.gaps.length === 0;
+    for (const miss of this.#open)
+      miss.isDemand ||= missed.has(miss) && this.#demandsAbsence(miss, args, result);
+    this.#isInDoubt = this.gaps.length > 0;
+  }
+
+  /** Which fields exist matters only once a read has missed one. */
+  #noteFields(): void {
+    for (const values of this.#unnoted.splice(0))
+      for (const { place, value } of this.#located(values)) place.note(value);
   }
 
   /** Sentences without a full stop, each with its cure. */
@@ -112,8 +140,10 @@ export class BlindReads {
   }
 
   #located(values: readonly unknown[]): readonly Located[] {
-    return this.#watched.parameters.map((path, i) => {
-      return { value: values[i], place: this.#roots.get(path) as Place, path };
+    const { parameters, unpack } = this.#watched;
+    const own = unpack?.(values) ?? values;
+    return parameters.map((path, i) => {
+      return { value: own[i], place: this.#roots.get(path) as Place, path };
     });
   }
 
@@ -139,7 +169,7 @@ export class BlindReads {
     const noting = this.#noting(new Set());
     const onMiss: OnMiss = (holder, key, trap) =>
       isWatchable(holder.value) ? undefined : noting(holder, key, trap);
-    this.#resultOf(new WatchedCall(onMiss, (path) => !path.includes(".")), args);
+    this.#resultOf(new WatchedCall(onMiss, true), args);
   }
 
   /**

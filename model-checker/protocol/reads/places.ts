@@ -25,6 +25,8 @@ export class Place {
   }
 
   child(key: string): Place {
+    const known = this.#children.get(key);
+    if (known !== undefined) return known;
     const name = this.#isEntry(key) ? ITEM : (SAME_PLACE.get(key) ?? key);
     const child = this.#children.get(name) ?? new Place(this.#isEntry);
     this.#children.set(name, child);
@@ -44,7 +46,7 @@ export class Place {
     this.wasEmpty ||= fields.length === 0;
     for (const [key, field] of fields) {
       if (field === undefined) continue;
-      if (!this.#isEntry(key)) this.fields.add(key);
+      if (!this.fields.has(key) && !this.#isEntry(key)) this.fields.add(key);
       if (typeof field === "object") this.child(key).note(field);
     }
   }

@@ -11,22 +11,22 @@ export interface Located {
 /** A read of `key` has found nothing in `holder`. The function gets what this returns. */
 export type OnMiss = (holder: Located, key: string, trap: CallableFunction) => unknown;
 
-/**
- * An object that one process holds in two places stays one object. Equal processes get a stand-in
- * each, although the search holds them as one object.
- */
+/** By the value that they stand for, so that an object in two places stays one object. */
 type StandIns = Map<object, object>;
 
 export class WatchedCall {
   /** Whether the function has looked into any object. */
   hasRead = false;
-  readonly #onMiss: OnMiss;
-  readonly #isBoxed: (path: string) => boolean;
+  readonly onMiss: OnMiss;
+  readonly #boxes: boolean;
 
-  /** A read of a text or a number can be seen only if `isBoxed` has an object stand in for it. */
-  constructor(onMiss: OnMiss, isBoxed: (path: string) => boolean = () => false) {
-    this.#onMiss = onMiss;
-    this.#isBoxed = isBoxed;
+  /**
+   * A read of a text or a number can be seen only if an object stands in for it. With `boxes` one
+   * does, for the arguments and their entries.
+   */
+  constructor(onMiss: OnMiss, boxes = false) {
+    this.onMiss = onMiss;
+    this.#boxes = boxes;
   }
 
   /** A stand-in that the function may change without harm to the value. */
@@ -34,66 +34,86 @@ export class WatchedCall {
     const { value, path } = located;
     if (!isWatchable(value)) {
       const isPrimitive = typeof value === "string" || typeof value === "number";
-      return isPrimitive && this.#isBoxed(path)
-        ? this.#watched(Object(value), located, known)
-        : value;
+      if (!this.#boxes || !isPrimitive || path.includes(".")) return value;
+      return new Proxy(Object(value), new Traps(this, located, known));
     }
     const standIn =
-      known.get(value) ?? this.#watched(this.#copy(value, located, known), located, known);
+      known.get(value) ??
+      new Proxy(this.#copy(value, located, known), new Traps(this, located, known));
     known.set(value, standIn);
     return standIn;
   }
 
   /** The fields of an object or a list get their stand-ins only when they are read. */
   #copy(value: object, { place, path }: Located, known: StandIns): object {
+    const prototype = Object.getPrototypeOf(value);
+    if (prototype === Object.prototype) return { ...value };
+    if (prototype === Array.prototype) return [...(value as unknown[])];
     const item = (it: unknown): unknown =>
       this.standInFor({ value: it, place: place.child(ITEM), path: path + ITEM }, known);
-    const copyOfContent = (): object => {
-      if (Array.isArray(value)) return [...value];
-      if (value instanceof Set) return Object.assign(new Set([...value].map(item)), value);
-      if (!(value instanceof Map)) return { ...value };
-      return Object.assign(new Map([...value].map(([key, it]) => [item(key), item(it)])), value);
-    };
-    return Object.setPrototypeOf(copyOfContent(), Object.getPrototypeOf(value));
+    let copy: object = Array.isArray(value) ? [] : {};
+    if (value instanceof Set) copy = new Set([...value].map(item));
+    if (value instanceof Map) copy = new Map([...value].map(([key, it]) => [item(key), item(it)]));
+    return Object.setPrototypeOf(Object.assign(copy, value), prototype);
+  }
+}
+
+class Traps implements ProxyHandler<object> {
+  readonly #call: WatchedCall;
+  readonly #holder: Located;
+  readonly #known: StandIns;
+  #ofEntries: Map<string, StandIns> | undefined;
+
+  constructor(call: WatchedCall, holder: Located, known: StandIns) {
+    this.#call = call;
+    this.#holder = holder;
+    this.#known = known;
   }
 
-  #watched(copy: object, holder: Located, known: StandIns): object {
-    const { value, place, path } = holder;
-    const needsOwnThis = !isWatchable(value) || (isCollection(value) && !Array.isArray(value));
-    const ofEntries = new Map<string, StandIns>();
-    const get = (target: object, key: string | symbol, receiver: object): unknown => {
-      this.hasRead = true;
-      const found: unknown = Reflect.get(target, key, needsOwnThis ? target : receiver);
-      if (typeof found === "function")
-        return needsOwnThis && key !== "constructor" ? found.bind(target) : found;
-      if (typeof key === "symbol") return found;
-      if (found === undefined) return this.#onMiss(holder, key, get);
-      if (!isWatchable(value)) return found;
-      const child = place.child(key);
-      const step = child === place.child(ITEM) ? ITEM : `.${key}`;
-      const part = { value: found, place: child, path: path + step };
-      if (part.path.includes(".")) return this.standInFor(part, known);
-      // An entry of an argument, such as one of all processes.
-      if (!ofEntries.has(key)) ofEntries.set(key, new Map());
-      return this.standInFor(part, ofEntries.get(key));
-    };
-    const has = (target: object, key: string | symbol): boolean => {
-      this.hasRead = true;
-      if (Reflect.has(target, key)) return true;
-      return typeof key === "string" && this.#onMiss(holder, key, has) !== undefined;
-    };
-    const ownKeys = (target: object): (string | symbol)[] => {
-      this.hasRead = true;
-      return Reflect.ownKeys(target);
-    };
-    const getOwnPropertyDescriptor = (target: object, key: string | symbol) => {
-      this.hasRead = true;
-      return Reflect.getOwnPropertyDescriptor(target, key);
-    };
-    const getPrototypeOf = (target: object): object | null => {
-      this.hasRead = true;
-      return Reflect.getPrototypeOf(target);
-    };
-    return new Proxy(copy, { get, has, ownKeys, getOwnPropertyDescriptor, getPrototypeOf });
+  get(target: object, key: string | symbol, receiver: object): unknown {
+    const { value, place, path } = this.#holder;
+    this.#call.hasRead = true;
+    const isBox = typeof value !== "object";
+    const needsOwnThis = isBox || (isCollection(target) && !Array.isArray(target));
+    const found: unknown = Reflect.get(target, key, needsOwnThis ? target : receiver);
+    if (typeof found === "function")
+      return needsOwnThis && key !== "constructor" ? found.bind(target) : found;
+    if (typeof key === "symbol") return found;
+    if (found === undefined) return this.#call.onMiss(this.#holder, key, this.get);
+    if (isBox) return found;
+    const child = place.child(key);
+    const isEntry = child === place.child(ITEM);
+    const part = { value: found, place: child, path: isEntry ? path + ITEM : `${path}.${key}` };
+    const isOneOfAll = isEntry && !path.includes(".");
+    return this.#call.standInFor(part, isOneOfAll ? this.#standInsOf(key) : this.#known);
+  }
+
+  /** Equal processes get a stand-in each, although the search holds them as one object. */
+  #standInsOf(key: string): StandIns {
+    this.#ofEntries ??= new Map();
+    const known = this.#ofEntries.get(key) ?? new Map();
+    this.#ofEntries.set(key, known);
+    return known;
+  }
+
+  has(target: object, key: string | symbol): boolean {
+    this.#call.hasRead = true;
+    if (Reflect.has(target, key)) return true;
+    return typeof key === "string" && this.#call.onMiss(this.#holder, key, this.has) !== undefined;
+  }
+
+  ownKeys(target: object): (string | symbol)[] {
+    this.#call.hasRead = true;
+    return Reflect.ownKeys(target);
+  }
+
+  getOwnPropertyDescriptor(target: object, key: string | symbol): PropertyDescriptor | undefined {
+    this.#call.hasRead = true;
+    return Reflect.getOwnPropertyDescriptor(target, key);
+  }
+
+  getPrototypeOf(target: object): object | null {
+    this.#call.hasRead = true;
+    return Reflect.getPrototypeOf(target);
   }
 }

@@ -127,7 +127,7 @@ export function notingCalls(kernel: Kernel): {
     const holds: Predicate = (first, second) => {
       uncalled.delete(property.name);
       const result = (property.holds as Predicate)(first, second);
-      if (!reads.isDone) reads.watch([first, second]);
+      reads.offer([first, second]);
       return result;
     };
     return { ...property, holds } as OwnProperty;
