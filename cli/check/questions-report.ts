@@ -54,7 +54,8 @@ export function openGoalLines(
   own: readonly OwnProperty[],
   width: number,
 ): readonly string[] {
-  const open = unreached.filter((name) => own.some((it) => it.name === name)).join(", ");
+  const goals = own.filter((it) => it.own === "goal").map(({ name }) => name);
+  const open = unreached.filter((name) => goals.includes(name)).join(", ");
   if (open === "") return [];
   const off = featureNamesOff(bounds).join(", ");
   const ended = `The search ended before it had decided these goals: ${open}.`;

@@ -39,9 +39,11 @@ export function judgeCheck(
     const holds = `${result.runs?.map(({ property }) => property).join(", ")}`;
     return judge({ violation: null, stop: null, gaps: [], holds, pass: "Reached" });
   }
-  const isGoal = (name: string): boolean => own.some((it) => it.name === name);
-  const unreached = result.unreached.filter((name) => !isGoal(name));
-  const goals = result.unreached.filter(isGoal).map((name) => `"${name}"`);
+  const kindOf = (name: string) => own.find((it) => it.name === name)?.own;
+  const unreached = result.unreached.filter((name) => kindOf(name) === undefined);
+  const goals = result.unreached
+    .filter((name) => kindOf(name) === "goal")
+    .map((name) => `"${name}"`);
   const every = EVERY[result.selection];
   const violated =
     trace?.property ?? result.properties.find((it) => it.result === "violated")?.name;

@@ -110,8 +110,8 @@ export function validateProtocol(protocol: AnyProtocol, bounds: ProtocolBounds):
       if (over === "step" && part === "eventually") {
         throw new ProtocolError(`${where} is over "step", but a run comes to states, not to steps`);
       }
-      if (over.endsWith("history") && history === undefined) {
-        throw new ProtocolError(`${where} is over "${over}", but there is no protocol.history`);
+      if (over === "history" && history === undefined) {
+        throw new ProtocolError(`${where} is over "history", but there is no protocol.history`);
       }
     }
   }

@@ -78,7 +78,7 @@ it.skipIf(!hasChromium)('the page says "Tested" if it cannot try every order', a
       processes: { x: {} },
       inputs: (_name, state) => keys.filter((key) => !(key in state)),
       step: (_name, state, { input }) => ({ next: { ...state, [input]: true } }),
-      always: { fine: { over: "process", holds: () => true } },
+      always: { fine: { over: "process", holds: (state) => !("z" in state) } },
     };`;
   const page = await checkedPage(file("nine-keys.mjs", source));
   expect(await page.getByText(/Tested|Every property|failed|are more/).textContent()).toMatch(

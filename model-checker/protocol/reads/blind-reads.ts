@@ -95,7 +95,7 @@ export class BlindReads {
     const missed = new Set<Miss>();
     const call = new WatchedCall(this.#noting(missed));
     const result = this.#resultOf(call, args);
-    this.#hasRead ||= call.hasRead || !isWatchable(args[0]?.value);
+    this.#hasRead ||= call.hasRead || args.some(isReadUnseen);
     if (this.#calls <= FIRST_BOXED) this.#watchBoxed(args);
     this.#unnoted.push(values);
     if (this.#open.length > 0) this.#noteFields();
@@ -198,6 +198,11 @@ export class BlindReads {
       return error instanceof TypeError ? TypeError : false;
     }
   }
+}
+
+/** No proxy shows that a text or a number was read. A name or a lacking history does not count. */
+function isReadUnseen({ value, path }: Located, position: number): boolean {
+  return !isWatchable(value) && (position === 0 || (path === "history" && value !== null));
 }
 
 function isCalledByLibrary(trap: CallableFunction): boolean {

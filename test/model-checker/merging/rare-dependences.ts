@@ -113,7 +113,7 @@ function protocolOf({ voters, collection, sight, place, salt, rarity, isHarmful 
     always: {
       "nothing is bad": {
         over: "process-history",
-        holds: (it: State, wasBad: boolean) => !isHarmful || !(it.isBad || wasBad),
+        holds: (it: State, wasBad: boolean) => !(it.isBad || wasBad) || !isHarmful,
       },
       ...(PROPERTIES.includes(place) && {
         lucky: propertyOver(place, isUnlucky, voters.length + 1),

@@ -1,4 +1,5 @@
 /** The order of a Set or a Map makes no new state, unless the protocol depends on it. */
+
 import { inspect } from "node:util";
 import { deserialize, serialize } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -8,6 +9,7 @@ import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.
 import { checkProtocol, replayProtocol, toAll } from "../../../model-checker/index.ts";
 import { renamed } from "../../../model-checker/protocol/symmetry.ts";
 import { formatProtocolTrace } from "../../../model-checker/protocol-check/trace-file.ts";
+import { ofAnyState } from "./any-state.ts";
 
 type Votes = Set<string>;
 const KEEPS_ORDERS = "Each order of a Set or Map is a state";
@@ -70,13 +72,13 @@ describe("a protocol that does not depend on an order", () => {
       next: new Set([...votes, event.input]),
     });
     const peers = { processes, step, symmetry: [] };
-    const result = await checkProtocol(collecting("xy", () => true, peers));
+    const result = await checkProtocol(collecting("xy", ofAnyState, peers));
     expect(result).toMatchObject({ strength: "verified", distinct: 4, notes: [] });
   });
 
   it("runs on the real methods of Set", async () => {
     const { values } = Set.prototype;
-    const protocol = collecting("abc", () => Set.prototype.values === values);
+    const protocol = collecting("abc", (it) => ofAnyState(it) && Set.prototype.values === values);
     expect(await checkProtocol(protocol)).toMatchObject({ strength: "verified", distinct: 8 });
   });
 });
@@ -281,7 +283,7 @@ describe("a record whose keys come in any order", () => {
       step: (_name, record, event) => ({
         next: { ...Object(record), [Object(event).input]: true },
       }),
-      always: { fine: { over: "process", holds: () => true } },
+      always: { fine: { over: "process", holds: ofAnyState } },
     } as AnyProtocol);
 
   it("is verified in one state for each set of keys", async () => {

@@ -8,12 +8,13 @@ import {
   type Protocol,
   verifyProtocolCertificate,
 } from "../../../model-checker/index.ts";
+import { ofAnyState } from "./any-state.ts";
 
 /** One process, whose input changes it in place. */
 function changing<S>(
   initial: S,
   change: (state: S) => unknown,
-  holds: (state: S) => boolean = () => true,
+  holds: (state: S) => boolean = ofAnyState,
 ): Protocol<S, unknown> {
   return {
     processes: { a: initial },

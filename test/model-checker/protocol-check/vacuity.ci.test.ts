@@ -168,6 +168,7 @@ const SLIPS: Record<string, readonly [AnyProtocol, string, ProtocolBounds?]> = {
     commit({ step: (_name: string, next: unknown) => ({ next }) }),
     "no step changes a process",
   ],
+  "lies without a liar": [commit({ byzantineMessages: () => [] }), "nobody lies"],
   "a liar without a message": [
     commit({ byzantineMessages: () => [] }),
     "nobody can lie",
