@@ -198,7 +198,7 @@ function coarseClockGap<State, Input, Output>(
     return new Search(waiting, timelineOf(waiting, operations)).run(PROGRAM_ORDER_STEPS) === false;
   });
   if (!needsSwap) return null;
-  return `equal times let an operation take effect before an earlier one of its process: ${FINER_CLOCK}`;
+  return `equal times let an operation precede an earlier one of its process: ${FINER_CLOCK}`;
 }
 
 /** The state of one check. */

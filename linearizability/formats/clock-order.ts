@@ -31,10 +31,10 @@ function timeOf(form: Form): number {
   }
   if (!("text" in form)) return Number.NaN;
   if (NUMBER.test(form.text)) return Number.parseFloat(form.text);
-  const [whole, seconds, fraction = ""] = TIME_OF_DAY.exec(form.text) ?? [];
+  const [whole, seconds = "", fraction = ""] = TIME_OF_DAY.exec(form.text) ?? [];
   if (whole === undefined) return Number.NaN;
   // `Date.parse` drops what is less than a millisecond.
-  const date = `${whole === form.text ? "1970-01-01 " : ""}${form.text.replace(whole, `${seconds}`)}`;
+  const date = whole === form.text ? `1970-01-01 ${seconds}` : form.text.replace(whole, seconds);
   return Date.parse(date) + 1000 * Number(`0.${fraction}`);
 }
 

@@ -44,7 +44,7 @@ export function parseRecords(
 
 const SURE_CLOCKS = ["time", "index"];
 const CLOCKS = [...SURE_CLOCKS, "timestamp", "@timestamp", "ts", "t", "at"];
-/** Without `value`, a cas or a lock counts as successful. So a `false` in these must not be lost. */
+/** Without `value`, a cas or a lock counts as successful. So a `false` in these is refused. */
 const OUTCOMES = ["ok", "success", "succeeded", "result", "output", "response", "val"];
 /** Without `key`, all operations are on one object. */
 const KEY_NAMES = ["k", "Key", "keys"];

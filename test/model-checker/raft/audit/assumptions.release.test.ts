@@ -140,11 +140,11 @@ describe("an audit accuses no healthy cluster", () => {
   });
 
   it.each([
-    ["a server", "n2-"],
-    ["an old run", "n2-000001-"],
-  ])("without the journal of %s", async (_, prefix) => {
+    ["a server", "n2-", "incomplete"],
+    ["an old run", "n2-000001-", "verified"],
+  ])("without the journal of %s", async (_, prefix, verdict) => {
     const files = new Map([...healthy].filter(([name]) => !name.startsWith(prefix)));
-    expect(summaryOf(await audited(files))).toEqual({ verdict: "verified", ...PARTLY });
+    expect(summaryOf(await audited(files))).toEqual({ verdict, ...PARTLY });
   });
 
   it("without the last lines of a sender", async () => {
@@ -342,14 +342,17 @@ it.each([
   expect(report.verdict).toBe(verdict);
 });
 
-it("a run that ends on a full file is verified", () =>
+it("a run that ends on a full file is no violation", () =>
   inDirectory(async (directory) => {
     const options = { directory, cluster: "test", server: "n1", maxFileBytes: 1 };
     const [config, disk] = [kernelConfig("n1"), diskOf("n1")];
     const writer = new JournalWriter(options, null);
     writer.started(config, disk, recover(config, disk).state);
     writer.close();
-    expect((await auditOf(directory)).verdict).toBe("verified");
+    expect(await auditOf(directory)).toMatchObject({
+      fault: null,
+      gaps: ["the journals have no step"],
+    });
   }));
 
 it("the command lists each assumption, as text and as JSON", () =>

@@ -172,7 +172,8 @@ describe("a clean audit", () => {
   it("says what is not covered", async () => {
     const some = new Map([...clean].filter(([name]) => !name.startsWith("n2-")));
     const report = await audited(some, false);
-    expect(report.verdict).toBe("verified");
+    expect(report.verdict).toBe("incomplete");
+    expect(report.gaps).toEqual(["no journal shows what n2 did: name every directory"]);
     expect(report.notCovered.join("\n")).toContain("No journal of n2");
     expect(report.notCovered.join("\n")).toContain("No step was compared");
   });

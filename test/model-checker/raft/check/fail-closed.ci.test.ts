@@ -168,10 +168,10 @@ describe("explore", () => {
     );
   });
 
-  test("takes undefined for no violation, and refuses a boolean", () => {
+  test("refuses undefined and a boolean in the place of a violation", () => {
     const answering = (answer: unknown) =>
       explore({ initial: [0], steps: () => [], violation: () => answer as null });
-    expect(answering(undefined).verdict).toBe("exhausted");
+    expect(() => answering(undefined)).toThrow("returns nothing");
     expect(() => answering(false)).toThrow("not false");
   });
 });
