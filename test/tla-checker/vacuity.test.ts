@@ -30,9 +30,10 @@ async function gaps(...given: Parameters<typeof modelOf>): Promise<string> {
   return gapsOf(model, result).join();
 }
 
-it("passes an invariant, and a search that is meant for deadlocks alone", async () => {
+it("passes an invariant, and a search that is meant for deadlocks or assumptions alone", async () => {
   expect(await gaps(SAFE, "INVARIANT Safe")).toBe("");
   expect(await gaps([], "")).toBe("");
+  expect(await gaps([...SAFE, "ASSUME Most < 3"], "CHECK_DEADLOCK FALSE", 0)).toBe("");
   expect(await gaps(SAFE, "CHECK_DEADLOCK TRUE")).toBe("");
 });
 

@@ -17,6 +17,9 @@ export function gapsOf(model: TlaModel, result: TlaResult | SimulationResult): r
   const within = constraints.length === 0 ? "" : " within the constraints";
   const lack = `the subscript of [][Next]_v lacks ${free.join(", ")}`;
   const { gaps = [], isEmpty = false } = model.requests?.() ?? {};
+  // A model that only evaluates ASSUMEs still needs a behaviour, so it has a single state.
+  const isOneState = "distinct" in result && result.distinct === 1;
+  if (isEmpty && isOneState && model.assumptions.length > 0) return [];
   const asksNothing = isEmpty && !checksDeadlock && gaps.length === 0;
   return [
     ...("distinct" in result ? searchGaps(model, result, within) : []),

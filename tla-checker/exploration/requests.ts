@@ -53,8 +53,9 @@ export function requestsOf(
 }
 
 function forgottenGap(names: readonly string[]): string {
+  const some = names.slice(0, 5).join(", ");
   return (
-    `the configuration has no INVARIANT or PROPERTY, so nothing checks ${names.join(", ")}: ` +
+    `the configuration has no INVARIANT or PROPERTY, so nothing checks ${some}: ` +
     "add one, or ask for deadlocks alone with CHECK_DEADLOCK TRUE"
   );
 }
