@@ -75,7 +75,7 @@ describe.skipIf(!hasChromium)("a user's protocol", () => {
       processes: { x: {} },
       inputs: (_name, state) => keys.filter((key) => !(key in state)),
       step: (_name, state, { input }) => ({ next: { ...state, [input]: true } }),
-      always: { fine: { over: "process", holds: () => true } },
+      always: { fine: { over: "process", holds: (state) => !("z" in state) } },
     };`;
     const page = await checkedPage(file("nine-keys.mjs", source));
     expect(await page.getByText(/Tested|Every property|failed|are more/).textContent()).toMatch(
