@@ -105,6 +105,11 @@ function rowsOf({ machine, commands }: Scratch): Rows {
   return new Rows([...commands], database.prepare(TABLES).all().map(tableOf).join(", "));
 }
 
+/** The rows of a state of `inMemory`, without the commands that its snapshot also has. */
+export function contentOf(state: unknown): string | undefined {
+  return state instanceof Rows ? state.text : undefined;
+}
+
 /** The database of a state of `inMemory(given)`. It is good until a few more are asked for. */
 export function databaseOf(given: object, state: unknown): unknown {
   return scratchAt(given as Stored, (state as Rows).commands).machine.view?.();

@@ -36,6 +36,8 @@ export interface Translation {
   readonly textOf: Encoder;
   /** A simulated state as the user's code knows it. */
   readonly viewOf: (state: unknown) => unknown;
+  /** False while `upgradeFrom` has a schema that has accepted none of the commands. */
+  readonly fitsOldSchema: () => boolean;
 }
 
 /** The system with text commands. */
@@ -49,6 +51,10 @@ export function systemOf<S, R>(
     invariant?: unknown;
   };
   const { machine, codec } = simulatedFormOf<S, R>(given);
+  if (upgradeFrom !== undefined && upgradeFrom === given) {
+    const cure = "Pass a copy of the code that runs today";
+    throw new RangeError(`upgradeFrom: it is the new machine, so no upgrade is tested. ${cure}`);
+  }
   const system = {
     ...options,
     machine,
@@ -62,21 +68,32 @@ export function systemOf<S, R>(
   };
   const viewOf = (state: unknown): unknown =>
     isStoredMachine(given) ? databaseOf(given, state) : state;
-  return { system, textOf: encoderOf(codec, upgradeFrom) ?? ((it) => it as string), viewOf };
-}
-
-function encoderOf(codec: CommandCodec | null, upgradeFrom: unknown): Encoder | null {
   // What `typedMachine` has made takes texts, but can encode too.
   const old = isEncoding(upgradeFrom) ? textMachineOf(upgradeFrom).codec : Object(upgradeFrom);
-  if (typeof old.encode !== "function" || codec?.isBytes)
-    return codec && ((command) => encoded(command, codec));
+  const hasOldSchema = typeof old.encode === "function" && !codec?.isBytes;
+  let fits = !hasOldSchema;
+  const oldTextOf = (command: unknown): string | undefined => {
+    const text = unlessThrows(() => old.encode(command));
+    fits ||= text !== undefined;
+    return text;
+  };
+  const textOf: Encoder = hasOldSchema
+    ? inTwoShapes(codec, oldTextOf)
+    : (command) => (codec ? encoded(command, codec) : (command as string));
+  return { system, textOf, viewOf, fitsOldSchema: () => fits };
+}
+
+function inTwoShapes(
+  codec: CommandCodec | null,
+  oldTextOf: (command: unknown) => string | undefined,
+): Encoder {
   return (command) => {
     // A log still holds the commands that only the old schema accepts.
     if (codec && unlessThrows(() => codec.encode(command)) === undefined)
-      return unlessThrows(() => old.encode(command)) ?? encoded(command, codec);
+      return oldTextOf(command) ?? encoded(command, codec);
     const text = codec ? encoded(command, codec) : (command as string);
     for (const call of oldCalls(codec ? command : unlessThrows(() => JSON.parse(text)))) {
-      const oldShape: unknown = unlessThrows(() => old.encode(call));
+      const oldShape = oldTextOf(call);
       if (oldShape === text) break;
       if (typeof oldShape === "string") return new TwoShapes(text, oldShape);
     }
@@ -130,8 +147,6 @@ function overText<R>(model: AnyModel<unknown, R>, { decode }: CommandCodec): Any
 export function commandTexts(commands: unknown, { textOf, viewOf }: Translation): unknown {
   if (Array.isArray(commands)) return commands.map((it) => textOf(it));
   if (typeof commands !== "function") return commands;
-  // The number of parameters says whether a function reads the state.
-  if (commands.length < 3) return (random: unknown, now: number) => textOf(commands(random, now));
   return (random: unknown, now: number, state: unknown) =>
     textOf(commands(random, now, viewOf(state)));
 }

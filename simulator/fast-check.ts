@@ -6,6 +6,7 @@
  * @module quorate/simulator/fast-check
  */
 import * as fc from "fast-check";
+import { unlessThrows } from "../shell/interfaces/error-message.ts";
 import type {
   AppliedCommand,
   CommandForm,
@@ -21,7 +22,7 @@ import type {
 import { assertKnownOptions } from "../state-machine/known-options.ts";
 import { CLUSTER_SITUATIONS, CoverageCounter, type Covered, withFaultNames } from "./coverage.ts";
 import type { DatabaseMachine } from "./database-machine.ts";
-import { runDraft } from "./drafts.ts";
+import { type Finished, noState, runDraft } from "./drafts.ts";
 import {
   type Drawn,
   drawnBy,
@@ -31,6 +32,7 @@ import {
 } from "./drawn-values.ts";
 import { systemOf, type Translation } from "./encoded-commands.ts";
 import { SimulationError } from "./failure.ts";
+import { Gaps } from "./gaps.ts";
 import { drawIncidents } from "./incidents.ts";
 import {
   assertSimulatable,
@@ -53,7 +55,7 @@ import {
   textsOf,
 } from "./plan.ts";
 import { shrink, sizeOf } from "./shrink.ts";
-import { failsAlike, noteOnShrinking, notesOnRepeat } from "./shrunk-run.ts";
+import { noteOnShrinking, notesOnRepeat, shrunkRun } from "./shrunk-run.ts";
 import type { AnyMachine } from "./signatures.ts";
 import type { TypedSimulateOptions } from "./simulate.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
@@ -71,7 +73,7 @@ export type { ClientOperation, Deployment, Fault, Plan } from "./plan.ts";
 /** A command, or a function that makes it of the client's time in milliseconds. */
 export type DrawnCommand = string | ((now: number) => string);
 
-/** A command, or a function that makes it. One that declares `state` gets a recent state. */
+/** A command, or a function that makes it. `state` is a recent state of the cluster. */
 type CommandOrMaker<C, S> = C | ((now: number, state: NoInfer<S>) => C);
 
 export interface PlanOptions extends ClusterOptions, DepthOptions {
@@ -100,12 +102,12 @@ const PACE = 60;
 
 /** Runs of a cluster as plain data: the client operations and the faults. */
 export function clusterPlans(options: PlanOptions): fc.Arbitrary<Plan> {
-  assertKnownOptions("the plans of clusters", options, COMMON);
-  return plansOf(options, (start, command, now) => {
-    if (typeof command === "function" && command.length > 1) {
-      throw new RangeError("commands: only `clusterProperty` has a state to give to a function");
-    }
-    return { ...start, ...textsOf(typeof command === "function" ? command(now) : command) };
+  // Plans check nothing, so they would ignore these two.
+  const { invariant: _invariant, model: _model, ...known } = COMMON;
+  assertKnownOptions("the plans of clusters", options, known);
+  const state = noState("only `clusterProperty` has a state to give to a function");
+  return plansOf(options, (start, command: CommandOrMaker<string, never>, now) => {
+    return { ...start, ...textsOf(typeof command === "function" ? command(now, state) : command) };
   });
 }
 
@@ -173,7 +175,6 @@ function draftOf(
     for (const it of drawn.smaller()) yield draftOf(start, it, now, translation);
   }
   if (typeof value !== "function") return { ...start, ...textsOf(textOf(value)), smaller };
-  if (value.length < 2) return { ...start, ...textsOf(textOf(value(now))), smaller };
   const draw = (state: unknown) => textsOf(textOf(value(now, viewOf(state))));
   return { ...start, command: null, draw, smaller };
 }
@@ -239,7 +240,7 @@ export function clusterProperty(
   const commands = isArbitrary ? drawnBy(given.commands) : (given.commands as never);
   const options: Omit<PlanOptions, "commands"> = given;
   const drafts = plansOf({ ...options, commands }, (...it) => draftOf(...it, translation));
-  return propertyOf(system, drafts, options);
+  return propertyOf(system, new Gaps(system, translation.fitsOldSchema), drafts, options);
 }
 
 /**
@@ -248,6 +249,7 @@ export function clusterProperty(
  */
 function propertyOf<S, R>(
   system: SystemUnderTest<S, R>,
+  gaps: Gaps<S, R>,
   drafts: fc.Arbitrary<Plan>,
   options: Omit<PlanOptions, "commands">,
 ): ClusterProperty {
@@ -257,21 +259,35 @@ function propertyOf<S, R>(
   );
   /** For each shrunk draft, the first that failed. */
   const origins = new WeakMap<Plan, Plan>();
+  /** A function with a counter would not make the commands of a failed draft again. */
+  const failures = new WeakMap<Plan, Finished>();
+  /** The run of `draft`, or one that has failed of those that a gap has called for. */
+  const attempt = (draft: Plan): Finished => {
+    const own = gaps.run(draft);
+    counter.count(withFaultNames(own.run, own.plan));
+    if (own.run.finding !== null || isReplay) return own;
+    const another = (run: number): Plan =>
+      fc.sample(drafts, { seed: (draft.seed + run) | 0, numRuns: 1, unbiased: true })[0] as Plan;
+    return gaps.close(another) ?? own;
+  };
   const shrinks = (draft: Plan): readonly Plan[] => {
     if (isReplay || origins.has(draft)) return [];
-    const { run, plan } = runDraft(system, draft);
-    if (run.finding === null || notesOnRepeat(system, plan, run.finding).length > 0) return [];
-    const fails = failsAlike(system, run.finding);
-    const shrunk = readable(shrinkValues(shrink(draft, fails), fails));
-    origins.set(shrunk, draft);
+    // With a `path`, fast-check shrinks a draft that it has not run.
+    const first = failures.get(draft) ?? unlessThrows(() => attempt(draft));
+    if (!first?.run.finding || notesOnRepeat(system, first).length > 0) return [];
+    const last = shrunkRun(system, first, (it, fails) => shrinkValues(shrink(it, fails), fails));
+    const shrunk = readable(last.plan);
+    origins.set(shrunk, first.plan);
     return [shrunk];
   };
   const property = fc.property(new ShrunkBy(drafts, shrinks), (draft) => {
-    const { run, plan } = runDraft(system, draft);
-    const [{ finding }, first] = [run, origins.get(draft)];
-    if (first === undefined) counter.count(withFaultNames(run, plan));
+    const first = origins.get(draft);
+    const finished = first ? runDraft(system, draft) : attempt(draft);
+    const { run, plan } = finished;
+    const { finding } = run;
     if (finding === null) return;
-    const notes = first ? [noteOnShrinking(plan, first)] : notesOnRepeat(system, plan, finding);
+    failures.set(draft, finished);
+    const notes = first ? [noteOnShrinking(plan, first)] : notesOnRepeat(system, finished);
     const repeat = "await fc.assert(clusterProperty(machine, OPTIONS))";
     throw new SimulationError(finding, run, plan, notes, repeat);
   });

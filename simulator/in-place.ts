@@ -85,14 +85,13 @@ export function* stepsInPlace<S, R>(
   machine: StateMachine<S, R>,
   commands: readonly string[],
   version: number = versionOf(machine),
-): Generator<{ readonly command: string; readonly response: R; readonly hasMutated: boolean }> {
+): Generator<{ readonly command: string; readonly response: R }> {
   let state = machine.restore(machine.snapshot(readInitial(machine)));
   for (const [at, command] of commands.entries()) {
     try {
-      const [before, text] = [state, machine.snapshot(state)];
-      const { state: next, response } = machine.apply(before, command, at + 1, version);
+      const { state: next, response } = machine.apply(state, command, at + 1, version);
       state = next;
-      yield { command, response, hasMutated: machine.snapshot(before) !== text };
+      yield { command, response };
     } catch {
       // Other checks decide whether it may throw.
     }

@@ -1,6 +1,6 @@
 /** The checks of the user's state machine: determinism, the invariant, and linearizability. */
 import type { LogIndex } from "../kernel/index.ts";
-import { checkLinearizability } from "../linearizability/index.ts";
+import { checkLinearizability, type History } from "../linearizability/index.ts";
 import { messageOf } from "../shell/interfaces/error-message.ts";
 import { copyOfResponse } from "../shell/outcomes/response-copy.ts";
 import { type ContractError, withContractChecks } from "../state-machine/contract.ts";
@@ -15,12 +15,15 @@ import {
 import { callPure, withPurityChecks } from "../state-machine/purity.ts";
 import { sourceLocationOf } from "../state-machine/source-location.ts";
 import { textOf } from "../state-machine/text-of.ts";
+import { versionOf } from "../state-machine/version.ts";
 import type { Finding, Step } from "./agreement.ts";
 import type { Operation } from "./client.ts";
 import { catching, mayThrowUnder } from "./failing-machine.ts";
 import { commandTextOf, diffExcerpts, quoted, shown } from "./format.ts";
 import { findClientAnomaly } from "./history.ts";
 import { inPlace, onCopies } from "./in-place.ts";
+import { holdsBy } from "./invariant-result.ts";
+import type { ObservedSystem } from "./observed-system.ts";
 import type { ClientOperation } from "./plan.ts";
 import { checkResponses } from "./response-check.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
@@ -30,7 +33,11 @@ import { checkUpgrade } from "./upgrade-check.ts";
 export type Machine<S> = StateMachine<Sessions<S>, SessionResponse<string>>;
 type OuterStep<S> = Step<Sessions<S>, SessionResponse<string>>;
 
+type MayThrow = (version: number, error: unknown) => boolean;
+
 const MODEL_STEPS = 1_000_000;
+/** Less than any message takes. A client's next command begins at the very time of an answer. */
+const INSTANT = 0.001;
 
 const OWN_RULE = "Your State Machine";
 
@@ -53,7 +60,7 @@ export function checkWithoutCluster<S, R>(
 }
 
 export class MachineChecker<S, R> {
-  readonly #system: SystemUnderTest<S, R>;
+  readonly #system: ObservedSystem<S, R>;
   readonly #machine: StateMachine<S, R>;
   readonly #earlier: StateMachine<S, R> | undefined;
   readonly #find: (finding: Finding) => void;
@@ -61,9 +68,11 @@ export class MachineChecker<S, R> {
   readonly #steps: OuterStep<S>[] = [];
   /** The response of the user's machine within a session's, if the command has reached it. */
   readonly #responses = new WeakMap<SessionResponse<string>, { readonly response: R }>();
+  /** What the invariant has returned so far. */
+  readonly #results = new Set<unknown>();
 
   /** With `isInPlace`, `apply` gets no copies, and the caller must keep no state of a server. */
-  constructor(system: SystemUnderTest<S, R>, find: (finding: Finding) => void, isInPlace = false) {
+  constructor(system: ObservedSystem<S, R>, find: (finding: Finding) => void, isInPlace = false) {
     const checked = (it: StateMachine<S, R>): StateMachine<S, R> =>
       isInPlace && it.isImmutable !== true
         ? withContractChecks(inPlace(it), true)
@@ -76,7 +85,13 @@ export class MachineChecker<S, R> {
 
   /** The machine of one server, with sessions around it. */
   machineForServer(): Machine<S> {
-    return this.#withSessions(this.#machine, (version) => mayThrowUnder(this.#system, version));
+    const { machine, mayThrow = false } = this.#system;
+    // An older version must throw where the earlier release did, whatever the error.
+    return this.#withSessions(this.#machine, (version, error) =>
+      version < versionOf(machine) && this.#earlier
+        ? mayThrowUnder(this.#system, version)
+        : mayThrow && !(error instanceof ReferenceError),
+    );
   }
 
   /** The same for the earlier release. Only that release looks at its states. */
@@ -89,7 +104,7 @@ export class MachineChecker<S, R> {
     return this.#responses.get(response)?.response;
   }
 
-  #withSessions(own: StateMachine<S, R>, mayThrow: (version: number) => boolean): Machine<S> {
+  #withSessions(own: StateMachine<S, R>, mayThrow: MayThrow): Machine<S> {
     let reached: { readonly response: R } | null = null;
     // Any response can be compared as a text, and sessions store only plain JSON.
     const wrapped: StateMachine<S, string> = {
@@ -97,8 +112,10 @@ export class MachineChecker<S, R> {
       // Each server has its own, as in real processes.
       initial: own.restore(own.snapshot(own.initial)),
       apply: (before, command, index, version = 0) => {
+        this.#system.onCommand?.(index, command);
         const apply = (): Applied<S, R> => own.apply(before, command, index, version);
-        const { state, response } = this.#guarded(quoted(command), apply, mayThrow(version));
+        const isAllowed = (error: unknown): boolean => mayThrow(version, error);
+        const { state, response } = this.#guarded(quoted(command), apply, isAllowed);
         reached = { response };
         return { state, response: textOf(response) };
       },
@@ -118,13 +135,14 @@ export class MachineChecker<S, R> {
     };
   }
 
-  /** An exception of the user's machine ends the run, unless it `mayThrow`. */
-  #guarded<T>(what: string, work: () => T, mayThrow = false): T {
+  /** An exception of the user's machine ends the run, unless it `isAllowed`. */
+  #guarded<T>(what: string, work: () => T, isAllowed?: (error: unknown) => boolean): T {
     try {
       return work();
     } catch (error) {
       // A breach of the contract has no cause.
-      if (mayThrow && "cause" in (error as ContractError)) throw (error as ContractError).cause;
+      const { cause } = error as ContractError;
+      if ("cause" in (error as ContractError) && isAllowed?.(cause)) throw cause;
       this.#find({ rule: OWN_RULE, what: `${what}: ${(error as Error).message}`, details: [] });
       throw error;
     }
@@ -160,9 +178,7 @@ export class MachineChecker<S, R> {
         () => this.#system.invariant?.(state, before),
         (used) => new Error(`it uses ${used}, so the same run could end in another way`),
       );
-      if (answered instanceof Promise) throw new TypeError("it must not be asynchronous");
-      // A function of assertions returns nothing.
-      holds = answered === undefined || Boolean(answered);
+      holds = holdsBy(answered, this.#results);
     } catch (error) {
       holds = false;
       thrown = { cause: error };
@@ -201,15 +217,38 @@ export class MachineChecker<S, R> {
     const history = operations.flatMap(({ client, command, entry, invoked, answer }) => {
       const effect = this.#effects.get(entry ?? "");
       if (command === null || effect === undefined) return [];
-      const response = answer && { at: answer.at, output: effect.response };
-      return [{ process: client, input: command, invoked, response }];
+      const response = answer && { at: answer.at - INSTANT, output: effect.response };
+      return [{ process: client, input: command, invoked, response, index: effect.index }];
     });
-    const result = checkLinearizability(model, history, { maxSteps: MODEL_STEPS });
-    if (result.verdict !== "violated") return;
+    const limits = { maxSteps: MODEL_STEPS };
+    const searched = checkLinearizability(model, history, limits);
+    // If there are too many orders to try, that of the log must do.
+    const isUndecided = searched.verdict === "unknown";
+    const result = isUndecided
+      ? checkLinearizability(model, inLogOrder(history), limits)
+      : searched;
+    if (result.verdict === "unknown") {
+      const what = `${model.name} allows so many states that the search ends undecided`;
+      const cure = "Let `step` return fewer states, or lower `length`";
+      return this.#find({ rule: "Your Model", what, details: [cure] });
+    }
+    if (result.verdict !== "violated") {
+      return this.#system.onModel?.("gap" in result ? String(result.gap) : null);
+    }
     const { core, unexplained } = result.failure;
     const answered = (it: (typeof core)[number]): string =>
       `${it.process}: ${it.input} -> ${it.response === null ? "?" : shown(it.response.output)}`;
-    const what = `no order of the commands explains ${answered(unexplained)}, says ${model.name}`;
+    const orders = isUndecided ? "no order that the search has tried" : "no order of the commands";
+    const what = `${orders} explains ${answered(unexplained)}, says ${model.name}`;
     this.#find({ rule: "Your Model", what, details: core.map(answered) });
   }
+}
+
+/** `history` with the indexes of the log as its times. */
+function inLogOrder<R>(
+  history: readonly (History<string, R>[number] & { readonly index: LogIndex })[],
+): History<string, R> {
+  return history.map(({ process, input, response, index }) => {
+    return { process, input, invoked: index, response: response && { ...response, at: index } };
+  });
 }

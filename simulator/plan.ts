@@ -100,7 +100,7 @@ export interface Plan<K extends string = never> {
  */
 export type Commands = readonly string[] | ((random: () => number, now: number) => string);
 
-/** Commands of type `C`. A function that declares a third parameter gets a recent state. */
+/** Commands of type `C`. A function gets a recent state as its third argument. */
 export type CommandsOf<C, S> =
   | readonly C[]
   | ((random: () => number, now: number, state: NoInfer<S>) => C);
@@ -239,11 +239,12 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
       return { at, client, command: null };
     }
     if (typeof commands !== "function") return { at, client, ...textsOf(one(commands)) };
-    const textsFor = (own: () => number, state?: unknown): Texts =>
-      textsOf(generateCommand(() => commands(own, clientTime(jumps, at), state)));
-    if (commands.length < 3) return { at, client, ...textsFor(random) };
     const ownSeed = below(2 ** 31);
-    return { at, client, command: null, draw: (state) => textsFor(randomNumbers(ownSeed), state) };
+    const draw = (state: unknown): Texts =>
+      textsOf(
+        generateCommand(() => commands(randomNumbers(ownSeed), clientTime(jumps, at), state)),
+      );
+    return { at, client, command: null, draw };
   });
   // Swarm testing: each run omits some kinds, so that the others also occur alone.
   const kinds = faults.filter((kind) => !LEASE_FAULTS.includes(kind) && random() < 0.5);

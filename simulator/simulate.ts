@@ -16,10 +16,11 @@ import { assertKnownOptions } from "../state-machine/known-options.ts";
 import { withPurityChecks } from "../state-machine/purity.ts";
 import type { Finding } from "./agreement.ts";
 import type { DatabaseMachine } from "./database-machine.ts";
-import { type Finished, runDraft } from "./drafts.ts";
+import type { Finished } from "./drafts.ts";
 import { commandTexts, systemOf } from "./encoded-commands.ts";
 import { SimulationError } from "./failure.ts";
 import type { Counts } from "./fault-injector.ts";
+import { Gaps } from "./gaps.ts";
 import {
   assertCommands,
   assertInteger,
@@ -32,7 +33,7 @@ import {
 import { type CommandsOf, drawPlan, type Plan, planOf } from "./plan.ts";
 import { runPlan } from "./run.ts";
 import { shrink } from "./shrink.ts";
-import { failsAlike, noteOnShrinking, notesOnRepeat } from "./shrunk-run.ts";
+import { noteOnShrinking, notesOnRepeat, shrunkRun } from "./shrunk-run.ts";
 import type { AnyMachine } from "./signatures.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
 
@@ -48,7 +49,7 @@ export interface SimulateOptions<S, R>
   /**
    * The commands to choose from, or a function that makes one. `now` is the client's time in
    * milliseconds, for commands that contain a time. Now and then it jumps by minutes or days.
-   * A function that declares the third parameter, `state`, gets a recent state of the cluster.
+   * `state` is a recent state of the cluster. The function is called when a client sends.
    */
   readonly commands: CommandsOf<string, S>;
   /** The same seed gives the same runs. Default: another one each time. */
@@ -99,8 +100,8 @@ export function simulate<S, R, I, O extends JsonLike<O>>(
 /**
  * Runs clusters with your state machine, on simulated disks, clocks and networks that fail. Returns
  * what happened. Throws `SimulationError` if replicas or clients disagree, if an acknowledged
- * command is lost or counts twice, or if your invariant breaks. Throws RangeError for bad options,
- * and TypeError for what is no state machine.
+ * command is lost or counts twice, or if your invariant breaks. Throws RangeError for bad options
+ * and for runs that could not have failed, and TypeError for what is no state machine.
  * @example
  * ```ts
  * import { simulate } from "quorate/simulator";
@@ -132,7 +133,8 @@ export function simulate<S, R>(machine: object, given: { readonly commands: unkn
     assertSimulatable(system);
     const { replay } = options;
     return withPurityChecks(() => {
-      return replay === undefined ? simulated(system, options) : replayed(system, planOf(replay));
+      if (replay !== undefined) return replayed(system, planOf(replay));
+      return simulated(system, options, new Gaps(system, translation.fitsOldSchema));
     });
   } catch (error) {
     // Test runners show the line at the top of the stack: that of the user.
@@ -144,6 +146,7 @@ export function simulate<S, R>(machine: object, given: { readonly commands: unkn
 function simulated<S, R>(
   system: SystemUnderTest<S, R>,
   options: SimulateOptions<S, R>,
+  gaps: Gaps<S, R>,
 ): Simulation {
   const { seed = Math.floor(Math.random() * 2 ** 31), runs = 100, commands } = options;
   assertInteger("seed", seed, 0);
@@ -158,17 +161,22 @@ function simulated<S, R>(
   let [milliseconds, hash] = [0, ""];
   // The fast runs come first: they find most bugs of a machine.
   const firstWhole = runs - Math.round(runs * settings.wholeServers);
-  for (let at = 0; at < runs; at++) {
+  const draftAt = (at: number): Plan => {
     const incidents = at < firstWhole ? undefined : settings.incidents;
-    const draft = drawPlan({ ...settings, incidents }, (Math.imul(seed, SEED_STRIDE) + at) | 0);
-    const { run, plan } = runDraft(system, draft);
-    if (run.finding !== null) throw shrunkError(system, draft, { run, plan }, run.finding);
+    return drawPlan({ ...settings, incidents }, (Math.imul(seed, SEED_STRIDE) + at) | 0);
+  };
+  for (let at = 0; at < runs; at++) {
+    const finished = gaps.run(draftAt(at));
+    const { run } = finished;
+    if (run.finding !== null) throw shrunkError(system, finished);
     for (const [name, count] of Object.entries(run.counts)) {
       counts[name] = (counts[name] ?? 0) + count;
     }
     milliseconds += run.milliseconds;
     hash = hashAfter(hash, run.hash);
   }
+  const failed = gaps.close(draftAt);
+  if (failed !== null) throw shrunkError(system, failed);
   return { seed, runs, checked: checkedOf(system), hash, counts, milliseconds };
 }
 
@@ -195,16 +203,10 @@ function replayed<S, R>(system: SystemUnderTest<S, R>, plan: Plan): Simulation {
   return { seed: plan.seed, runs: 1, checked, hash, counts, milliseconds };
 }
 
-/** The error for a failing draft, after shrinking. */
-function shrunkError<S, R>(
-  system: SystemUnderTest<S, R>,
-  draft: Plan,
-  { run, plan }: Finished,
-  finding: Finding,
-): SimulationError {
-  const notes = notesOnRepeat(system, plan, finding);
-  if (notes.length > 0) return new SimulationError(finding, run, plan, notes);
-  const last = runDraft(system, shrink(draft, failsAlike(system, finding)));
-  const note = noteOnShrinking(last.plan, plan);
-  return new SimulationError(last.run.finding ?? finding, last.run, last.plan, [note]);
+/** The error for a failed run, after shrinking. */
+function shrunkError<S, R>(system: SystemUnderTest<S, R>, first: Finished): SimulationError {
+  const onRepeat = notesOnRepeat(system, first);
+  const { run, plan } = onRepeat.length > 0 ? first : shrunkRun(system, first, shrink);
+  const notes = onRepeat.length > 0 ? onRepeat : [noteOnShrinking(plan, first.plan)];
+  return new SimulationError(run.finding as Finding, run, plan, notes);
 }

@@ -8,8 +8,8 @@ import type { Timing } from "../shell/interfaces/timers.ts";
 import type { StateMachine, withSessions } from "../state-machine/index.ts";
 
 /**
- * What must hold of every state. It returns false or throws if it does not. `before` is the state
- * before the last command. Before the first command, both are the initial state.
+ * What must hold of every state. It returns true or false, or else asserts and returns nothing.
+ * `before` is the state before the last command. Before the first, both are the initial state.
  */
 // biome-ignore lint/suspicious/noConfusingVoidType: a function of assertions returns nothing
 export type Invariant<S> = (state: S, before: S) => boolean | void;

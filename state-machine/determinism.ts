@@ -4,6 +4,7 @@
  * besides its state and the command, or forgets something in its snapshot.
  */
 
+import { isEncoding } from "./command-codec.ts";
 import {
   assertSameTypes,
   ContractError,
@@ -76,6 +77,8 @@ export function checkDeterminism<S, R>(
   const machine = withDefaultSnapshot(given);
   const error = validateMachine(machine);
   if (error !== null) return error;
+  // Its `apply` would get texts in the place of values, and might ignore them all.
+  if (isEncoding(given)) return "the state machine has a schema. `typedMachine` makes one of texts";
   const own = versionOf(machine);
   for (const version of versionsUpTo(own)) {
     const difference = firstDifference(under(machine, version), commands, cuts);

@@ -18,6 +18,12 @@ import { stretched } from "./stretch.ts";
 /** They add no duty to those that every host has. */
 const DEFAULT_FAULTS = [...COMMON_FAULTS, "non-ascii"];
 const OPTIONS = { seed: true, runs: true, servers: true, length: true, faults: true, replay: true };
+/** The faults that are calls of the host's own methods. */
+const METHODS = {
+  "member-change": "changeMembers",
+  "new-server": "changeMembers",
+  "leader-change": "transferLeadership",
+} as const;
 const REPEAT = "simulateHost(start, OPTIONS)";
 
 export interface SimulateHostOptions extends Omit<ClusterOptions, "clients"> {
@@ -74,6 +80,8 @@ export function simulateHost(
 interface Task extends Subject {
   readonly settings: HostPlanSettings;
   readonly hasDefaultFaults: boolean;
+  /** Those that the option `faults` names. */
+  readonly namedFaults: readonly string[];
   readonly replayed: HostPlan | null;
   readonly shrinks: boolean;
 }
@@ -102,6 +110,7 @@ function taskOf(start: Start, options: SimulateHostOptions): Task {
     isStrict: strict,
     settings,
     hasDefaultFaults: faults === DEFAULT_FAULTS,
+    namedFaults: options.faults ?? [],
     replayed,
     shrinks: replayed === null && options.shrink !== false,
   };
@@ -161,7 +170,35 @@ function* search(task: Task): Stepped<HostSimulation | Failure> {
     if (run.finding !== null) return { finding: run.finding, run, plan };
     for (const [name, n] of Object.entries(run.counts)) counts[name] = (counts[name] ?? 0) + n;
   }
-  return { seed, runs, counts };
+  const failure = task.replayed ? null : yield* tryUncalledMethods(task, counts, firstTimeout);
+  return failure ?? { seed, runs, counts };
+}
+
+/**
+ * Gives a run of its own to each fault that was asked for, calls a method of the host, and has had
+ * no effect so far. Throws RangeError if it has none there either.
+ */
+function* tryUncalledMethods(
+  task: Task,
+  counts: Counts,
+  firstTimeout: number,
+): Stepped<Failure | null> {
+  const { settings, namedFaults } = task;
+  for (const [kind, method] of Object.entries(METHODS)) {
+    const effect = method === "changeMembers" ? "configurations appended" : "leadership transfers";
+    // A single server has nobody to swap roles with.
+    if (!settings.faults.includes(kind) || effect in counts || settings.servers === 1) continue;
+    const plan = stretched(loneFault(settings, kind as PlannedKind), firstTimeout);
+    const run = yield* new HostRun(task, plan).run();
+    if (run.finding !== null) return { finding: run.finding, run, plan };
+    const hasMethod = kind in run.counts;
+    // `strict` leaves out the faults for which the host has no method.
+    if (effect in run.counts || (!hasMethod && !namedFaults.includes(kind))) continue;
+    const cause = hasMethod ? `\`${method}\` never reaches the kernel` : `it has no \`${method}\``;
+    const cure = "Implement that method, or leave the fault out of `faults`";
+    throw new RangeError(`faults: ${kind} does not test this host, because ${cause}. ${cure}`);
+  }
+  return null;
 }
 
 function* errorOf(task: Task, failure: Failure): Stepped<SimulationError> {

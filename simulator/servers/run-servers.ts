@@ -1,7 +1,6 @@
 /** Runs a plan on whole servers: the faults, then the drills, then the checks at rest. */
 
 import type { Finding } from "../agreement.ts";
-import { stepsInPlace } from "../in-place.ts";
 import { type Incident, isDrill } from "../incidents.ts";
 import { MachineChecker } from "../machine-checker.ts";
 import type { Deployment, Plan } from "../plan.ts";
@@ -27,7 +26,7 @@ import { FOUNDING, SUDDEN } from "./sudden-incidents.ts";
 
 export function runServers(system: SystemUnderTest<unknown, unknown>, plan: Plan): Run {
   const stage = new Stage(plan, system.bugs ?? {});
-  const form = mutates(system, plan) ? "in-place" : undefined;
+  const form = mayMutate(system) ? "in-place" : undefined;
   const program = drawProgram(stage, stage.chance("program"), form);
   sandbox().shell.limitSessions(program.maxSessions);
   const find = (it: Finding): void => {
@@ -60,11 +59,10 @@ export function runServers(system: SystemUnderTest<unknown, unknown>, plan: Plan
   return { finding, hash: stage.hash.digest("hex").slice(0, 16), counts, lines, milliseconds: now };
 }
 
-/** A machine that changes its state in place could take another form only by copies. */
-function mutates({ machine, upgradeFrom }: SystemUnderTest<unknown, unknown>, plan: Plan): boolean {
-  const commands = plan.orders.flatMap(({ command }) => command ?? []);
+/** A machine that may change its state in place could take another form only by copies. */
+function mayMutate({ machine, upgradeFrom }: SystemUnderTest<unknown, unknown>): boolean {
   return [machine, upgradeFrom].some(
-    (it) => it && !it.isImmutable && [...stepsInPlace(it, commands)].some((it) => it.hasMutated),
+    (it) => it && !it.isImmutable && typeof it.initial === "object",
   );
 }
 

@@ -7,14 +7,15 @@ import { randomNumbers } from "../../lib/tables/random-numbers.ts";
 import type { StoredMachine } from "../../state-machine/index.ts";
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { validateStoredMachine } from "../../state-machine/stored-machine.ts";
+import { noState } from "../drafts.ts";
 import type { Counts } from "../fault-injector.ts";
 import { assertCommands, assertInteger } from "../options.ts";
-import type { Commands } from "../plan.ts";
+import type { Commands, CommandsOf } from "../plan.ts";
 import { Deadline } from "./deadline.ts";
 import { Broken, type StoredRule, StoredRun } from "./run.ts";
 
 export interface StoredSimulationOptions<M> {
-  /** As in `simulate`. */
+  /** As in `simulate`, but a function gets no state. */
   readonly commands: Commands;
   /** All that the machine holds, as plain data in a fixed order. */
   readonly stateOf: (machine: M) => unknown;
@@ -112,18 +113,26 @@ export async function simulateStored<M extends StoredMachine<unknown, unknown>>(
       rmSync(folder, { recursive: true, force: true });
     }
   }
-  if (!hasChanged) throw new RangeError("stateOf: it never changed, so the runs show nothing");
+  if (!hasChanged) {
+    const cure = "Let it return all that the machine holds, and pass commands that change this";
+    throw new RangeError(`stateOf: it never changed, so the runs show nothing. ${cure}`);
+  }
   return { seed, runs, counts };
 }
 
 /** Some entries are Raft's own, so that indexes skip. */
-function logOf(commands: Commands, length: number, random: () => number): readonly Entry[] {
+function logOf(
+  commands: CommandsOf<string, never>,
+  length: number,
+  random: () => number,
+): readonly Entry[] {
+  const state = noState("`simulateStored` has no state to give to a function");
   return Array.from({ length }, (_, at) => {
     const [index, term] = [at + 1, 1];
     if (random() < 0.15) return { index, term, payload: { kind: "no-op" } };
     const command =
       typeof commands === "function"
-        ? commands(random, index * 1000)
+        ? commands(random, index * 1000, state)
         : commands[Math.floor(random() * commands.length)];
     if (typeof command !== "string")
       throw new RangeError(`commands: expected texts, got ${typeof command}`);

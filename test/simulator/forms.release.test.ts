@@ -198,3 +198,13 @@ it("the tutorial's test finds its bug in vitest, and passes after the fix", asyn
   expect(output).toMatch(/✓ fixed\.test\.ts/);
   expect(output).toMatch(/✓ drawn\.test\.ts/);
 });
+
+it("a sqliteMachine fails if no command changes a row", () => {
+  const machine = sqliteMachine({
+    file: "unused",
+    schema: "CREATE TABLE rows (count INTEGER)",
+    apply: (db) => db.prepare("UPDATE rows SET count = 1").run().changes,
+  });
+  const options = { commands: ["up"], seed: 1, runs: 1, length: 1, faults: [] };
+  expect(() => simulate(machine, options)).toThrow("has changed the state");
+});

@@ -1,6 +1,6 @@
 /** Commands that read the state, and what the reports of a state machine's properties show. */
 import * as fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { sqliteMachine } from "../../shell/index.ts";
 import { clusterPlans, clusterProperty } from "../../simulator/fast-check.ts";
@@ -55,10 +55,54 @@ describe("a command that depends on the state", () => {
       checked(clusterProperty(jobs(2), { commands: drawn, upgradeFrom })),
     ];
     for (const { report } of errors) {
-      expect(report).toMatch(
-        /^Your Upgrade.*The commands, in order:\n {2}claim\n {2}complete 1001\n/s,
-      );
+      expect(report).toMatch(/^Your Upgrade: .* has another state after "complete 10\d\d"/);
     }
+  });
+
+  const hidden: Record<string, (...given: never[]) => string> = {
+    "a default": (_: unknown, _now: number, job: Job = jobs(1).initial) => next(job),
+    "a rest parameter": (...given: unknown[]) => next(given[2] as Job),
+    "a wrapper": vi.fn((...given: Parameters<typeof commands>) => commands(...given)),
+  };
+  it.each(Object.entries(hidden))("gets the state behind %s", (_, make) => {
+    const short = { invariant, length: 12, faults: [] };
+    const options = { ...short, commands: make as typeof commands, seed: 1 };
+    expect(thrownBy(() => simulate(jobs(1), options)).rule).toBe("Your Invariant");
+    const property = clusterProperty(jobs(1), {
+      commands: fc.constant((...given: [number, Job]) => options.commands(null, ...given)),
+      ...short,
+    });
+    expect(checked(property).rule).toBe("Your Invariant");
+  });
+
+  it("gets a state that it only compares", () => {
+    const door = {
+      initial: "shut",
+      apply: (_: string, to: string) => ({ state: to, response: 0 }),
+    };
+    const error = thrownBy(() =>
+      simulate(door, {
+        commands: (_random, _now, state = "shut") => (state === "open" ? "broken" : "open"),
+        invariant: (state) => state !== "broken",
+        seed: 1,
+      }),
+    );
+    expect(error.report).toContain("This run has 2 commands");
+  });
+
+  it("is checked for determinism at its own index of the log", () => {
+    const forgetful = {
+      ...jobs(1),
+      snapshot: ({ token }: Job) => JSON.stringify({ token, done: 0 }),
+      restore: (text: string): Job => JSON.parse(text),
+      apply(job: Job, command: string, index: number) {
+        return { state: jobs(1).apply(job, command, index).state, response: job.done };
+      },
+    };
+    const { report } = thrownBy(() =>
+      simulate(forgetful, { commands, seed: 1, length: 12, faults: [] }),
+    );
+    expect(report).toMatch(/^Your State Machine: .*restored from the snapshot/);
   });
 
   it("gives the same runs for the same seed", () => {
@@ -86,6 +130,34 @@ describe("a command that depends on the state", () => {
   it("is refused by clusterPlans, which has no machine", () => {
     const plans = clusterPlans({ commands: drawn as never });
     expect(() => fc.sample(plans, { seed: 1 })).toThrow("only `clusterProperty` has a state");
+  });
+});
+
+describe("a function with a counter", () => {
+  const ids = {
+    initial: [] as readonly string[],
+    apply: (all: readonly string[], id: string) => ({ state: [...all, id], response: null }),
+  };
+  const isUnique = (all: readonly string[]) => new Set(all).size === all.length;
+
+  it("is called once for each command", () => {
+    let calls = 0;
+    const options = { commands: () => `add ${calls++}`, invariant: isUnique, seed: 1, runs: 3 };
+    expect(simulate(ids, options).counts["commands"]).toBe(calls);
+  });
+
+  it("has its failure shrunk and replayed, by both kits", () => {
+    let calls = 0;
+    const make = () => `add ${calls++}`;
+    const invariant = (all: readonly string[]) => !all.includes("add 7");
+    const first = thrownBy(() => simulate(ids, { commands: make, invariant, seed: 1 }));
+    calls = 0;
+    const second = checked(clusterProperty(ids, { commands: fc.constant(make), invariant }));
+    for (const { report, replay } of [first, second]) {
+      expect(report).toContain("This run has 1 command and 0 faults");
+      const again = thrownBy(() => simulate(ids, { commands: make, invariant, replay }));
+      expect(report).toContain(again.report);
+    }
   });
 });
 
@@ -117,7 +189,7 @@ describe("clusterProperty", () => {
       snapshot: (all: Map<string, boolean>) => JSON.stringify(Object.fromEntries(all)),
       restore: (text: string) => new Map<string, boolean>(Object.entries(JSON.parse(text))),
     };
-    const options = { commands: fc.constantFrom("2", "10", "a"), upgradeFrom: queue };
+    const options = { commands: fc.constantFrom("2", "10", "a"), upgradeFrom: { ...queue } };
     expect(checked(clusterProperty(queue, options)).report).toMatch(/This run has [2-4] commands/);
     expect(applied).toBeLessThan(500_000);
   });

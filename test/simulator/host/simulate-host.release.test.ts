@@ -110,3 +110,14 @@ it("a host that bypasses the observed kernel fails, and bad options are refused"
   expect(() => simulateHost(driverHost, { faults: ["suspend"] })).toThrow("has no suspend");
   expect(() => simulateHost(driverHost, { run: 1 } as never)).toThrow("there is no run");
 });
+
+it("a fault that was asked for must reach the kernel", () => {
+  const options = { seed: 1, runs: 1, faults: ["leader-change"] };
+  expect(() => simulateHost((env) => new LogHost(env), options)).toThrow(
+    "leader-change does not test this host, because it has no `transferLeadership`",
+  );
+  const idle: StartHost = (env) => Object.assign(new LogHost(env), { transferLeadership() {} });
+  expect(() => simulateHost(idle, options)).toThrow(
+    "`transferLeadership` never reaches the kernel",
+  );
+});
