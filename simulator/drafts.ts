@@ -7,7 +7,7 @@
 import type { ObservedSystem } from "./observed-system.ts";
 import type { ClientOperation, DraftOperation, Plan } from "./plan.ts";
 import type { Run } from "./result.ts";
-import { isAccepted, runPlan, runWithoutCluster } from "./run.ts";
+import { isAccepted, runPlan, runWithCluster, runWithoutCluster } from "./run.ts";
 
 /** One operation in so many gets an older state, as a client does that has been slow. */
 const OPERATIONS_PER_STALE = 4;
@@ -21,11 +21,15 @@ export interface Finished {
   readonly plan: Plan;
 }
 
+/** As `runClusterFirst`. A plain plan is spared the cluster if it fails without one. */
 export function runDraft<S, R>(system: ObservedSystem<S, R>, draft: Plan): Finished {
+  if (draft.orders.some((it: DraftOperation) => it.draw)) return runClusterFirst(system, draft);
+  return { draft, run: runPlan(system, draft), plan: draft };
+}
+
+/** Runs a draft or a plain plan. If it fails, `runPlan` finds the same in the plain plan. */
+export function runClusterFirst<S, R>(system: ObservedSystem<S, R>, draft: Plan): Finished {
   const operations: readonly DraftOperation[] = draft.orders;
-  if (!operations.some(({ draw }) => draw)) {
-    return { draft, run: runPlan(system, draft), plan: draft };
-  }
   const sent = operations.map((it): ClientOperation => {
     return it.draw ? { at: it.at, client: it.client, command: null } : it;
   });
@@ -48,13 +52,18 @@ export function runDraft<S, R>(system: ObservedSystem<S, R>, draft: Plan): Finis
   });
   let inCluster: Run | undefined;
   try {
-    inCluster = runPlan({ ...system, onState: (it) => snapshots.push(it) }, { ...draft, orders });
+    inCluster = runWithCluster(
+      { ...system, onState: (it) => snapshots.push(it) },
+      { ...draft, orders },
+    );
   } catch (error) {
     // The checks without a cluster may know the cause.
     errors.push(error);
   }
   const plan = { ...draft, orders: sent };
-  const run = runWithoutCluster(system, plan) ?? inCluster;
+  // The log has been checked, but it lacks the old shapes.
+  const isDone = inCluster?.finding === null && sent.every((it) => it.oldShape === undefined);
+  const run = isDone ? inCluster : (runWithoutCluster(system, plan) ?? inCluster);
   if (run === undefined || (errors.length > 0 && run.finding === null)) throw errors[0];
   return { draft, run, plan };
 }

@@ -9,7 +9,7 @@ import { textOf } from "../state-machine/text-of.ts";
 import { versionOf } from "../state-machine/version.ts";
 import type { AppliedCommands } from "./applied-commands.ts";
 import { contentOf, removeScratches } from "./database-machine.ts";
-import { type Finished, runDraft } from "./drafts.ts";
+import { type Finished, runClusterFirst } from "./drafts.ts";
 import { quoted } from "./format.ts";
 import type { ObservedSystem } from "./observed-system.ts";
 import type { Plan } from "./plan.ts";
@@ -71,9 +71,9 @@ export class Gaps<S, R> {
     };
   }
 
-  /** As `runDraft`, and notes what the run has reached. */
+  /** As `runClusterFirst`, and notes what the run has reached. */
   run(draft: Plan): Finished {
-    const finished = runDraft(this.#system, draft);
+    const finished = runClusterFirst(this.#system, draft);
     const { upgradeFrom } = this.#system;
     this.#runs++;
     if (upgradeFrom && finished.run.finding === null) {

@@ -15,11 +15,18 @@ import type { SystemUnderTest } from "./system-under-test.ts";
 /** Runs `plan` until a violation is found or all work is done. */
 export function runPlan<S, R>(
   system: ObservedSystem<S, R>,
+  plan: Plan,
+  observer?: HostObserver,
+): Run {
+  return runWithoutCluster(system, plan) ?? runWithCluster(system, plan, observer);
+}
+
+/** Runs the cluster, and then the checks without one on the commands of its log. */
+export function runWithCluster<S, R>(
+  system: ObservedSystem<S, R>,
   given: Plan,
   observer?: HostObserver,
 ): Run {
-  const failed = runWithoutCluster(system, given);
-  if (failed !== null) return failed;
   const orders = given.orders.filter(({ command }) => isAccepted(system, command));
   const log = new Map<LogIndex, string>();
   const logging: ObservedSystem<S, R> = { ...system, onCommand: (...entry) => log.set(...entry) };

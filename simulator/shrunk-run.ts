@@ -34,7 +34,7 @@ export function shrunkRun<S, R>(
   // A script of commands may throw once it has run out.
   const attempt = (draft: Plan): Finished | undefined =>
     unlessThrows(() => runDraft(system, draft));
-  const again = first.draft === first.plan ? undefined : attempt(first.draft);
+  const again = attempt(first.draft);
   const repeats = again !== undefined && tokenOf(again.plan) === tokenOf(first.plan);
   shrink(repeats ? first.draft : first.plan, (draft) => {
     const finished = attempt(draft);
