@@ -141,7 +141,8 @@ describe.runIf("setAuthorizer" in process.getBuiltinModule("node:sqlite").Databa
       const { counts } = simulate(texts, { ...short, invariant, wholeServers: 0.5 });
       expect(counts["commands"]).toBeGreaterThan(0);
       const typed = sqliteMachine({ ...options, command, apply: (db, { by }) => add(db, by) });
-      simulate(typed, { ...short, runs: 1, commands: [{ by: 1 }], invariant, upgradeFrom: typed });
+      const upgradeFrom = { ...typed };
+      simulate(typed, { ...short, runs: 1, commands: [{ by: 1 }], invariant, upgradeFrom });
       const bytes = sqliteMachine({ ...options, command: "bytes", apply: add });
       const commands = fc.uint8Array();
       const property = clusterProperty(bytes, { commands, invariant, length: 5, wholeServers: 0 });

@@ -120,6 +120,12 @@ describe("an upgrade fails", () => {
 });
 
 describe("a model", () => {
+  it("fails if it would allow any response", () => {
+    const step = (count: number, _: string, output: unknown) => [output === count + 1 && count + 1];
+    const model = { name: "a counter", initial: 0, step } as Model<number, string, number>;
+    expect(() => simulate(counter, { ...few, model })).toThrow(/^model: none of 50 runs/);
+  });
+
   it("is told that a client's commands follow each other, even without a pause", () => {
     const swapping: typeof counter = {
       ...counter,
