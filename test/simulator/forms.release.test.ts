@@ -141,7 +141,8 @@ describe.runIf("setAuthorizer" in process.getBuiltinModule("node:sqlite").Databa
       const { counts } = simulate(texts, { ...short, invariant, wholeServers: 0.5 });
       expect(counts["commands"]).toBeGreaterThan(0);
       const typed = sqliteMachine({ ...options, command, apply: (db, { by }) => add(db, by) });
-      simulate(typed, { ...short, runs: 1, commands: [{ by: 1 }], invariant, upgradeFrom: typed });
+      const upgradeFrom = { ...typed };
+      simulate(typed, { ...short, runs: 1, commands: [{ by: 1 }], invariant, upgradeFrom });
       const bytes = sqliteMachine({ ...options, command: "bytes", apply: add });
       const commands = fc.uint8Array();
       const property = clusterProperty(bytes, { commands, invariant, length: 5, wholeServers: 0 });
@@ -197,4 +198,14 @@ it("the tutorial's test finds its bug in vitest, and passes after the fix", asyn
   expect(output).toContain(report);
   expect(output).toMatch(/✓ fixed\.test\.ts/);
   expect(output).toMatch(/✓ drawn\.test\.ts/);
+});
+
+it("a sqliteMachine fails if no command changes a row", () => {
+  const machine = sqliteMachine({
+    file: "unused",
+    schema: "CREATE TABLE rows (count INTEGER)",
+    apply: (db) => db.prepare("UPDATE rows SET count = 1").run().changes,
+  });
+  const options = { commands: ["up"], seed: 1, runs: 1, length: 1, faults: [] };
+  expect(() => simulate(machine, options)).toThrow("has changed the state");
 });
