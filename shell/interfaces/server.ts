@@ -283,6 +283,7 @@ export function statusOf(
 ): Status {
   const { role, currentTerm, leaderId, commitIndex, log } = state;
   const peers = role.kind === "leader" ? role.peers : [];
+  const { voters, outgoingVoters, learners } = configurationOf(state);
   return {
     id,
     role: role.kind,
@@ -292,7 +293,12 @@ export function statusOf(
     appliedIndex,
     lastIndex: lastIndex(log),
     snapshotIndex: baseIndex(log),
-    configuration: structuredClone(configurationOf(state)),
+    // `structuredClone` would take longer than all the rest.
+    configuration: {
+      voters: [...voters],
+      outgoingVoters: [...outgoingVoters],
+      learners: [...learners],
+    },
     removedAt,
     peers: peers.map(({ id, matchIndex, mode }) => ({ id, matchIndex, mode })),
   };

@@ -78,7 +78,7 @@ function boundsArbitrary(servers: readonly number[]): fc.Arbitrary<BoundsFor> {
     settings: wordOf<"settings">({ same: 1, mixed: 1 }),
   });
   // Independent draws would seldom give all the settings of our servers at once.
-  const preset = fc.constantFrom<Partial<Bounds>>({}, {}, {}, serverSettings);
+  const preset = fc.constantFrom<Partial<Bounds>>({}, {}, serverSettings);
   return fc.tuple(drawn, preset).map(([{ changes, ...rest }, settings]) => (chosen) => {
     // Leases rest on servers that refuse votes while they hear a leader.
     const checkQuorum = rest.checkQuorum || rest.leaseReads;
