@@ -78,7 +78,8 @@ function boundsArbitrary(servers: readonly number[]): fc.Arbitrary<BoundsFor> {
     settings: wordOf<"settings">({ same: 1, mixed: 1 }),
   });
   // Independent draws would seldom give all the settings of our servers at once.
-  const preset = fc.constantFrom<Partial<Bounds>>({}, {}, serverSettings);
+  const asByDefault = { ...serverSettings, leaseReads: false, reads: UNBOUNDED };
+  const preset = fc.constantFrom<Partial<Bounds>>({}, {}, {}, {}, serverSettings, asByDefault);
   return fc.tuple(drawn, preset).map(([{ changes, ...rest }, settings]) => (chosen) => {
     // Leases rest on servers that refuse votes while they hear a leader.
     const checkQuorum = rest.checkQuorum || rest.leaseReads;
