@@ -1,7 +1,8 @@
 /** `explore` as users get it: a search that has checked nothing does not pass. */
+
+import { BlindReads } from "../../lib/reads/blind-reads.ts";
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { describeValue } from "../protocol/plain-data.ts";
-import { BlindReads } from "../protocol/reads/blind-reads.ts";
 import { type Exploration, type Model, explore as search } from "../search/reference-search.ts";
 
 const MEMBERS = { initial: true, steps: true, violation: true, sometimes: true, encode: true };

@@ -1,11 +1,12 @@
 /** Watches what the properties of a protocol read, on the user's own kinds of values. */
+
+import { BlindReads } from "../../lib/reads/blind-reads.ts";
+import { Place } from "../../lib/reads/places.ts";
 import type { AnyProtocol } from "../engine/auxiliary-state.ts";
 import { PARAMETERS_OF_HOLDS } from "../protocol/evaluate-properties.ts";
 import { isExplained } from "../protocol/explained-properties.ts";
 import { outcomeOf } from "../protocol/outcome.ts";
 import { copyOf } from "../protocol/plain-data.ts";
-import { BlindReads } from "../protocol/reads/blind-reads.ts";
-import { Place } from "../protocol/reads/places.ts";
 import { type Convert, mapSubject } from "../protocol/values/map-values.ts";
 import { packingOf } from "../protocol/values/packed-protocol.ts";
 import { watching } from "./hidden-effects.ts";

@@ -2,8 +2,8 @@
 
 import { OutcomeUnknown, Stopped } from "../../shell/interfaces/server.ts";
 import { copyOfResponse } from "../../shell/outcomes/response-copy.ts";
+import { isMistake } from "../mistakes.ts";
 import { isFailure, type Outcome } from "./answers.ts";
-import { isMistake } from "./mistakes.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import type { Recorder } from "./recorder.ts";
 import { ANSWER, type Context, contexts, type Process } from "./scheduler.ts";

@@ -8,9 +8,9 @@ import type { CallOptions, EmbeddedServer } from "../../shell/embed/promise-serv
 import type { LeaderWork } from "../../shell/embed/while-leader.ts";
 import { OutcomeUnknown } from "../../shell/interfaces/server.ts";
 import { shown } from "../format.ts";
+import { isMistake } from "../mistakes.ts";
 import { callText, type Outcome, outcomeText } from "./answers.ts";
 import { type Callee, type Calls, currentContext, whenSettled } from "./calls.ts";
-import { isMistake } from "./mistakes.ts";
 import type { Recorder } from "./recorder.ts";
 import { ANSWER, contexts, PROPOSAL, type Process } from "./scheduler.ts";
 import { rejectQuietly } from "./thrown.ts";

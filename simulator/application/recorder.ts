@@ -4,9 +4,9 @@ import { messageOf } from "../../shell/interfaces/error-message.ts";
 import { sourceLocationOf } from "../../state-machine/source-location.ts";
 import type { Finding } from "../agreement.ts";
 import type { Counts } from "../fault-injector.ts";
+import { isAssertion } from "../mistakes.ts";
 import type { Run } from "../result.ts";
 import { type Outcome, outcomeText, textWithBody } from "./answers.ts";
-import { isAssertion } from "./mistakes.ts";
 import { type Work, Workload } from "./workload.ts";
 
 /** What `coverage()` looks for, beside the faults. */

@@ -5,7 +5,7 @@
 
 import { type Debugger, type Runtime, Session, url } from "node:inspector";
 import { runInThisContext } from "node:vm";
-import { isMistake } from "./mistakes.ts";
+import { isMistake } from "../mistakes.ts";
 
 type ThrowWatcher = (mistake: unknown) => void;
 

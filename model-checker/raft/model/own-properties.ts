@@ -2,6 +2,8 @@
  * A user's invariants and goals. They travel with the kernel under test, so each check, replay and
  * random run that takes a kernel can evaluate them.
  */
+
+import { BlindReads } from "../../../lib/reads/blind-reads.ts";
 import { messageOf } from "../../../lib/text/error-message.ts";
 import {
   always,
@@ -22,7 +24,6 @@ import {
   isWriteToFrozen,
   ProtocolError,
 } from "../../protocol/plain-data.ts";
-import { BlindReads } from "../../protocol/reads/blind-reads.ts";
 import { CONFORMANCE, KERNEL_INVARIANTS } from "./evaluate.ts";
 import { carrying, type Kernel, type OwnProperty } from "./kernel.ts";
 

@@ -3,7 +3,7 @@
  * by a view or never set is `undefined` in every state. The property is called once more, on
  * stand-ins that note each such read.
  */
-import { isTypoOf } from "../../../lib/text/typo.ts";
+import { isTypoOf } from "../text/typo.ts";
 import { isCollection, isWatchable, Place } from "./places.ts";
 import { type Located, type OnMiss, WatchedCall } from "./watched-call.ts";
 
