@@ -51,9 +51,12 @@ export function systemOf<S, R>(
     invariant?: unknown;
   };
   const { machine, codec } = simulatedFormOf<S, R>(given);
-  if (upgradeFrom !== undefined && upgradeFrom === given) {
-    const cure = "Pass a copy of the code that runs today";
+  if (upgradeFrom !== undefined && isSameCode(Object(upgradeFrom), Object(given))) {
+    const cure = "Keep the source of the release that runs today, and pass its machine";
     throw new RangeError(`upgradeFrom: it is the new machine, so no upgrade is tested. ${cure}`);
+  }
+  if (invariant === undefined && Object.hasOwn(Object(given), "invariant")) {
+    throw new RangeError("invariant: it belongs in the options, beside `commands`");
   }
   const system = {
     ...options,
@@ -81,6 +84,12 @@ export function systemOf<S, R>(
     ? inTwoShapes(codec, oldTextOf)
     : (command) => (codec ? encoded(command, codec) : (command as string));
   return { system, textOf, viewOf, fitsOldSchema: () => fits };
+}
+
+/** Two instances of a class may differ in private fields. */
+function isSameCode(one: Record<string, unknown>, other: Record<string, unknown>): boolean {
+  if (one.constructor !== Object || other.constructor !== Object) return one === other;
+  return Object.keys({ ...one, ...other }).every((name) => one[name] === other[name]);
 }
 
 function inTwoShapes(

@@ -11,6 +11,7 @@ import type { AppliedCommands } from "./applied-commands.ts";
 import { contentOf, removeScratches } from "./database-machine.ts";
 import { type Finished, runClusterFirst } from "./drafts.ts";
 import { quoted } from "./format.ts";
+import { InvariantGaps } from "./invariant-gaps.ts";
 import type { ObservedSystem } from "./observed-system.ts";
 import type { Plan } from "./plan.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";
@@ -52,6 +53,7 @@ export class Gaps<S, R> {
   readonly #fitsOldSchema: () => boolean;
   readonly #new = new Changes();
   readonly #old = new Changes();
+  readonly #ofInvariant: InvariantGaps<S> | undefined;
   /** Null once the model has judged a history that could have been wrong. */
   #ofModel: string | null;
   #runs = 0;
@@ -59,14 +61,17 @@ export class Gaps<S, R> {
   constructor(system: SystemUnderTest<S, R>, fitsOldSchema: () => boolean) {
     this.#fitsOldSchema = fitsOldSchema;
     this.#ofModel = system.model ? "it has seen no response" : null;
+    this.#ofInvariant = system.invariant && new InvariantGaps(system.invariant);
     this.#system = {
       ...system,
       onRefusal: (command, reason) => {
         this.#new.example ??= `\`check\` refuses ${quoted(command)}: ${reason}`;
       },
       onApplied: (applied) => this.#applied(applied),
+      onInvariant: (...call) => this.#ofInvariant?.offer(...call),
       onModel: (gap) => {
-        this.#ofModel &&= gap;
+        // Its cure is for those who record a history.
+        this.#ofModel &&= gap?.replace(/: [^:]*$/, "") ?? null;
       },
     };
   }
@@ -114,7 +119,10 @@ export class Gaps<S, R> {
     if (this.#system.upgradeFrom && !this.#old.hasChanged) {
       return `upgradeFrom: ${none} has changed its state, ${cure}${this.#old.forExample}`;
     }
+    const blind = this.#ofInvariant?.gap;
+    if (blind) return `invariant: in ${this.#runs} runs, ${blind}`;
     if (this.#ofModel === null) return null;
-    return `model: none of ${this.#runs} runs could have violated it, because ${this.#ofModel}`;
+    const cause = `none of ${this.#runs} runs could have violated it, because ${this.#ofModel}`;
+    return `model: ${cause}. Let \`step\` return [] for a wrong response to one of your commands`;
   }
 }

@@ -18,11 +18,12 @@ import { textOf } from "../state-machine/text-of.ts";
 import { versionOf } from "../state-machine/version.ts";
 import type { Finding, Step } from "./agreement.ts";
 import type { Operation } from "./client.ts";
-import { catching, mayThrowUnder } from "./failing-machine.ts";
+import { catching, isRefusal, mayThrowUnder } from "./failing-machine.ts";
+import { findFalseState } from "./false-state.ts";
 import { commandTextOf, diffExcerpts, quoted, shown } from "./format.ts";
 import { findClientAnomaly } from "./history.ts";
 import { inPlace, onCopies } from "./in-place.ts";
-import { holdsBy } from "./invariant-result.ts";
+import { holdsBy, UnclearResult } from "./invariant-result.ts";
 import type { ObservedSystem } from "./observed-system.ts";
 import type { ClientOperation } from "./plan.ts";
 import { checkResponses } from "./response-check.ts";
@@ -90,7 +91,7 @@ export class MachineChecker<S, R> {
     return this.#withSessions(this.#machine, (version, error) =>
       version < versionOf(machine) && this.#earlier
         ? mayThrowUnder(this.#system, version)
-        : mayThrow && !(error instanceof ReferenceError),
+        : mayThrow && isRefusal(error),
     );
   }
 
@@ -173,8 +174,9 @@ export class MachineChecker<S, R> {
     this.#system.onState?.(text);
     let thrown: { readonly cause: unknown } | null = null;
     let holds = true;
+    let answered: unknown;
     try {
-      const answered: unknown = callPure(
+      answered = callPure(
         () => this.#system.invariant?.(state, before),
         (used) => new Error(`it uses ${used}, so the same run could end in another way`),
       );
@@ -187,12 +189,13 @@ export class MachineChecker<S, R> {
       const what = `the invariant changes the state ${when}${where}. Let it look at a copy`;
       return this.#find({ rule: "Your Invariant", what, details: [] });
     }
-    if (holds) return;
+    if (holds) return this.#system.onInvariant?.(state, before, answered);
     const [old, now] = diffExcerpts(shown(before), shown(state));
     const place = sourceLocationOf(thrown?.cause).trim();
     const details = [...(place === "" ? [] : [place]), `before: ${old}`, `after:  ${now}`];
     const reason = thrown === null ? "" : `: ${messageOf(thrown.cause)}`;
-    const what = `the invariant does not hold ${when}${where}${reason}`;
+    const verdict = thrown?.cause instanceof UnclearResult ? "gives no verdict" : "does not hold";
+    const what = `the invariant ${verdict} ${when}${where}${reason}`;
     this.#find({ rule: "Your Invariant", what, details, ...thrown });
   }
 
@@ -220,6 +223,8 @@ export class MachineChecker<S, R> {
       const response = answer && { at: answer.at - INSTANT, output: effect.response };
       return [{ process: client, input: command, invoked, response, index: effect.index }];
     });
+    const mistake = findFalseState(model, inLogOrder(history));
+    if (mistake !== null) return this.#find(mistake);
     const limits = { maxSteps: MODEL_STEPS };
     const searched = checkLinearizability(model, history, limits);
     // If there are too many orders to try, that of the log must do.

@@ -8,6 +8,8 @@ export interface ObservedSystem<S, R> extends SystemUnderTest<S, R> {
   readonly onRefusal?: (command: string, reason: string) => void;
   /** A server gives a command to the machine. */
   readonly onCommand?: (index: LogIndex, command: string) => void;
+  /** The invariant has held. */
+  readonly onInvariant?: (state: S, before: S, returned: unknown) => void;
   /** The run has passed. */
   readonly onApplied?: (applied: AppliedCommands<S, R>) => void;
   /** The model allows the responses. `gap` says why it had to, if it had to. */

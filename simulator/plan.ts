@@ -225,6 +225,15 @@ function generateCommand(generate: () => string): string {
   });
 }
 
+/** `random < 0.5` is always false, so the user's `random` refuses to be taken for a value. */
+function randomForUser(seed: number): () => number {
+  const refuse = (): never => {
+    const order = "The arguments are (random, now, state)";
+    throw new RangeError(`commands: \`random\` is used as a value. Call it: random(). ${order}`);
+  };
+  return Object.assign(randomNumbers(seed), { [Symbol.toPrimitive]: refuse, toJSON: refuse });
+}
+
 export function drawPlan(settings: PlanSettings, seed: number): Plan {
   const { servers, clients, commands, length, faults } = settings;
   const random = randomNumbers(seed);
@@ -247,7 +256,7 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
     const ownSeed = below(2 ** 31);
     const draw = (state: unknown): Texts =>
       textsOf(
-        generateCommand(() => commands(randomNumbers(ownSeed), clientTime(jumps, at), state)),
+        generateCommand(() => commands(randomForUser(ownSeed), clientTime(jumps, at), state)),
       );
     return { at, client, command: null, draw };
   });

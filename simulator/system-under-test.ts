@@ -50,7 +50,10 @@ export interface SystemUnderTest<S, R> {
    * among the other faults, and end with the new one. Its state may be of another type.
    */
   readonly upgradeFrom?: StateMachine<unknown, unknown> | undefined;
-  /** An exception of `apply` is no violation: the command fails, as on a real server. */
+  /**
+   * An exception of `apply` is no violation: the command fails, as on a real server. A mistake such
+   * as "is not a function" still is one.
+   */
   readonly mayThrow?: boolean | undefined;
   readonly bugs?: Bugs | undefined;
   /** Gets the snapshot of the initial state, and of each state that a command has led to. */

@@ -66,6 +66,7 @@ export function checkDeterminism<S, R>(
   options: DeterminismOptions = {},
 ): string | null {
   assertKnownOptions("checkDeterminism", options, { cuts: true });
+  if (!Array.isArray(commands)) throw new RangeError('commands: expected a list, such as ["up"]');
   const invalidAt = commands.findIndex((it) => typeof it !== "string");
   if (invalidAt !== -1) throw new RangeError(`commands: command ${invalidAt} is no text`);
   const cuts = options.cuts ?? Array.from({ length: commands.length + 1 }, (_, cut) => cut);

@@ -35,7 +35,11 @@ interface Miss {
 }
 
 /** Parameters that have the fields of an earlier one. */
-const SAME_KIND: Readonly<Record<string, string>> = { other: "one", previous: "state" };
+const SAME_KIND: Readonly<Record<string, string>> = {
+  other: "one",
+  previous: "state",
+  before: "state",
+};
 /**
  * A watched call costs as much as dozens of others. So the first are all watched, and then ever
  * fewer up to the last, unless there is a gap that a later call may close.
@@ -152,6 +156,8 @@ export class BlindReads {
     return (holder, key, trap) => {
       const { value, place } = holder;
       if (place.fields.has(key) || (this.#isEntry(key) && !(value instanceof Map))) return;
+      // A getter of a class may have a value at other times, which no place notes.
+      if (key in Object(Object.getPrototypeOf(value))) return;
       const known = this.#misses.get(place) ?? new Map<string, Miss | null>();
       this.#misses.set(place, known);
       if (!known.has(key)) {

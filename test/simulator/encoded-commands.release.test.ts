@@ -23,7 +23,8 @@ const meter: BytesMachine<number, Uint8Array> = {
 
 it("a typed machine gets values, and so does its model", () => {
   const options = { ...few, commands: [{ cents: 5 }] };
-  expect(simulate(till, { ...options, upgradeFrom: { ...till } }).runs).toBe(2);
+  const upgradeFrom = { ...till, apply: till.apply.bind(till) };
+  expect(simulate(till, { ...options, upgradeFrom }).runs).toBe(2);
   expect(() => simulate(till, { ...options, invariant: (it) => it < 10 })).toThrow(/"cents":5/);
   const modelWith = (extra: number) => ({
     name: "echo",

@@ -141,7 +141,11 @@ describe.runIf("setAuthorizer" in process.getBuiltinModule("node:sqlite").Databa
       const { counts } = simulate(texts, { ...short, invariant, wholeServers: 0.5 });
       expect(counts["commands"]).toBeGreaterThan(0);
       const typed = sqliteMachine({ ...options, command, apply: (db, { by }) => add(db, by) });
-      const upgradeFrom = { ...typed };
+      const upgradeFrom = sqliteMachine({
+        ...options,
+        command,
+        apply: (db, { by }) => add(db, by),
+      });
       simulate(typed, { ...short, runs: 1, commands: [{ by: 1 }], invariant, upgradeFrom });
       const bytes = sqliteMachine({ ...options, command: "bytes", apply: add });
       const commands = fc.uint8Array();

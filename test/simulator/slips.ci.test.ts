@@ -1,8 +1,9 @@
 /** A simulation that could not have failed does not pass, and a sound one does. */
+import assert from "node:assert";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import type { Model } from "../../linearizability/index.ts";
+import { type Model, unknown } from "../../linearizability/index.ts";
 import { sqliteMachine } from "../../shell/index.ts";
 import { clusterPlans, clusterProperty } from "../../simulator/fast-check.ts";
 import { SimulationError, simulate, simulateStored } from "../../simulator/index.ts";
@@ -45,7 +46,82 @@ describe("an invariant", () => {
   ])("fails with: %s", (expected, invariant) => expect(run(invariant)).toThrow(expected));
 });
 
+describe("an invariant of a state with fields", () => {
+  class Queue {
+    readonly #jobs: readonly number[];
+    readonly size: number;
+
+    constructor(jobs: readonly number[]) {
+      [this.#jobs, this.size] = [jobs, jobs.length];
+    }
+
+    static isSorted(queue: Queue): boolean {
+      return queue.#jobs.every((job, at) => job === at);
+    }
+
+    get third(): number | undefined {
+      return this.size > 2 ? 2 : undefined;
+    }
+  }
+  const stateAt = (count: number) => ({
+    count,
+    next: count + 1,
+    phase: "open",
+    list: [count],
+    // Never empty, and each state has a key that none before it had.
+    ids: { root: 0, [`id${count}`]: count } as Record<string, number>,
+    queue: new Queue([...Array(count).keys()]),
+  });
+  type State = ReturnType<typeof stateAt> & { readonly cents?: number };
+  type Check = (state: State, before: State) => unknown;
+  const machine = {
+    initial: stateAt(0),
+    apply: ({ count }: State) => ({ state: stateAt(count + 1), response: null }),
+    snapshot: ({ count }: State) => String(count),
+    restore: (text: string) => stateAt(Number(text)),
+  };
+  const run = (check: Check) => () =>
+    simulate(machine, { ...few, invariant: check as () => boolean });
+  const failIf = (isWrong: boolean): void => {
+    if (isWrong) throw new Error("wrong");
+  };
+
+  it.each<[string, Check]>([
+    ["asserts", (s) => assert(s.count >= 0)],
+    ["expects", (s) => expect(s.count).toBeLessThan(1e12)],
+    ["throws above a far bound", (s) => failIf(s.count > Number.MAX_SAFE_INTEGER)],
+    ["throws for a text that never occurs", (s) => failIf(s.count > 0 && s.phase === "lost")],
+    ["throws for a number that never occurs", (s) => failIf(s.count > 0 && s.next === 1234)],
+    ["throws for equal numbers", ({ count: a, next: b }) => failIf(a > 0 && b > 0 && a === b)],
+    ["throws for many keys", (s) => failIf(s.count > 0 && Object.keys(s.ids).length > 9)],
+    ["throws for a long list", (s) => failIf(s.count > 0 && s.list.length > 9)],
+    ["throws if a number falls", (s, before) => failIf(s.count < before.count)],
+    ["demands that a field be absent", (s) => s.cents === undefined],
+    ["looks up a new key in the state before", (s, b) => (b.ids[`id${s.count}`] ?? 0) >= 0],
+    ["reads a private field", (s) => Queue.isSorted(s.queue)],
+    ["reads a getter", (s) => (s.queue.third ?? 0) >= 0],
+    ["clones the state", (s) => structuredClone(s).count >= 0],
+  ])("passes if it %s", (_, check) => expect(run(check)).not.toThrow());
+
+  it.each<[string, Check]>([
+    ["reads state.cents, which is always undefined", (s) => !((s.cents as number) < 0)],
+    ["never looks into its argument", (s, command: unknown) => command !== "up" || s.count < 0],
+    ["Is `return` missing?", (s) => void (s.count >= 0 && s.list.length < s.next)],
+    ["gives no verdict in the initial state: it must not be async", async (s) => assert(s.cents)],
+  ])("fails with: %s", (expected, check) => expect(run(check)).toThrow(expected));
+
+  it("is refused as a member of the machine", () => {
+    const own = { ...machine, invariant: () => false };
+    expect(() => simulate(own, few)).toThrow("it belongs in the options");
+  });
+});
+
 describe("a workload", () => {
+  it("fails if it does not call `random`", () => {
+    const commands = (random: unknown): string => ((random as number) < 0.5 ? "down" : "up");
+    expect(() => simulate(counter, { ...few, commands })).toThrow("Call it: random()");
+  });
+
   const refusing = { ...counter, check: () => "too loud" };
   it.each([
     ["is ignored", picky, /changed the state.*"UP" is answered -1/],
@@ -81,9 +157,11 @@ describe("a workload", () => {
 describe("an exception of apply", () => {
   const options = { ...few, commands: ["up", "down"], length: 20 };
 
-  it("is excused by mayThrow, unless it is a ReferenceError", () => {
+  it("is excused by mayThrow, unless it is a mistake", () => {
     const run = (error: Error) => () => simulate(throwing(error), { ...options, mayThrow: true });
     expect(run(new TypeError("no such command"))).not.toThrow();
+    expect(run(new assert.AssertionError({ message: "too little money" }))).not.toThrow();
+    expect(run(new TypeError("list.psuh is not a function"))).toThrow("psuh is not a function");
     expect(run(new ReferenceError("cont is not defined"))).toThrow("cont is not defined");
   });
 
@@ -95,8 +173,8 @@ describe("an exception of apply", () => {
 });
 
 describe("an upgrade fails", () => {
-  it("from the machine itself", () => {
-    expect(() => simulate(counter, { ...few, upgradeFrom: counter })).toThrow("is the new machine");
+  it.for([counter, { ...counter }])("from the machine itself, or a copy", (upgradeFrom) => {
+    expect(() => simulate(counter, { ...few, upgradeFrom })).toThrow("is the new machine");
   });
 
   it("if only the new release knows the commands", () => {
@@ -124,6 +202,15 @@ describe("a model", () => {
     const step = (count: number, _: string, output: unknown) => [output === count + 1 && count + 1];
     const model = { name: "a counter", initial: 0, step } as Model<number, string, number>;
     expect(() => simulate(counter, { ...few, model })).toThrow(/^model: none of 50 runs/);
+  });
+
+  it("fails if it goes on from `false`, unless that is one of its states", () => {
+    const run = (step: (state: unknown, command: string, output: unknown) => unknown[]) => () =>
+      simulate(counter, { ...few, model: { name: "it", initial: 0, step } });
+    const judging = (next: (output: unknown) => unknown) =>
+      run((_, __, it) => (it === unknown || typeof it === "number" ? [next(it)] : []));
+    expect(judging(() => false)).not.toThrow();
+    expect(judging((output) => (output === unknown || output === 1) && 1)).toThrow("[false] for");
   });
 
   it("is told that a client's commands follow each other, even without a pause", () => {
@@ -183,6 +270,10 @@ it("simulateStored refuses a function that expects a state", async () => {
   await expect(simulateStored(machineIn, { commands, stateOf: () => 0, seed: 1 })).rejects.toThrow(
     "has no state to give",
   );
+});
+
+it("checkDeterminism refuses a function for its commands", () => {
+  expect(() => checkDeterminism(counter, (() => "up") as never)).toThrow("expected a list");
 });
 
 it("checkDeterminism refuses a machine whose schema it would ignore", () => {

@@ -189,7 +189,8 @@ describe("clusterProperty", () => {
       snapshot: (all: Map<string, boolean>) => JSON.stringify(Object.fromEntries(all)),
       restore: (text: string) => new Map<string, boolean>(Object.entries(JSON.parse(text))),
     };
-    const options = { commands: fc.constantFrom("2", "10", "a"), upgradeFrom: { ...queue } };
+    const upgradeFrom = { ...queue, apply: queue.apply.bind(queue) };
+    const options = { commands: fc.constantFrom("2", "10", "a"), upgradeFrom };
     expect(checked(clusterProperty(queue, options)).report).toMatch(/This run has [2-4] commands/);
     expect(applied).toBeLessThan(500_000);
   });
