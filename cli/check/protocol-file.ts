@@ -1,5 +1,5 @@
 /** A file of a user that exports a protocol. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { messageOf } from "../../lib/text/error-message.ts";
@@ -36,6 +36,9 @@ export async function loadProtocol(file: string): Promise<ProtocolFile> {
   const misspelt = Object.keys(module).find((name) => /^bounds?$/i.test(name));
   if (module.bounds === undefined && misspelt !== undefined && misspelt !== "bounds") {
     throw new UsageError(`exports ${misspelt}, which nothing reads: name it bounds`);
+  }
+  if (module.bounds === undefined && /^const bounds\b/m.test(readFileSync(file, "utf8"))) {
+    throw new UsageError("has bounds that nothing reads: write `export const bounds`");
   }
   return { protocol: protocol as AnyProtocol, bounds, gaps: strayProperties(module, protocol) };
 }

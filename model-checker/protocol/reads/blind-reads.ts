@@ -4,8 +4,8 @@
  * stand-ins that note each such read.
  */
 import { isTypoOf } from "../../../lib/text/typo.ts";
-import { isCollection, isWatchable, Place } from "./places.ts";
-import { type Located, type OnMiss, WatchedCall } from "./watched-call.ts";
+import { isCollection, isSetOrMap, isWatchable, Place } from "./places.ts";
+import { ALL_FIELDS, type Located, type OnMiss, WatchedCall } from "./watched-call.ts";
 
 /** A function of the user, and what it is called with. */
 export interface Watched {
@@ -52,6 +52,9 @@ const FIELD_NAME = /^(?!null$|undefined$)[\p{L}_$][\p{L}\d_$]*$/u;
 const WORD = /^\D{4,}$/;
 /** Libraries ask each value for fields that it seldom has, such as `toJSON`. */
 const FOREIGN_FRAME = /node_modules|\bnode:|\(<anonymous>\)/;
+/** These read on behalf of their caller. */
+const LISTING_FRAME = /\.(?:keys|values|entries|from) \(<anonymous>\)/;
+const FIRST_VALUE = "give the field a first value, such as null";
 
 export class BlindReads {
   readonly #watched: Watched;
@@ -124,15 +127,22 @@ export class BlindReads {
     const read = `${path}.${key}`;
     if (!isWatchable(value))
       return `${read}, but ${path} is a ${typeof value}, which has no fields`;
+    if (key === ALL_FIELDS) {
+      const cure = `a ${value.constructor.name} has none: write [...${path}.values()]`;
+      return place.usedMembers.size > 0 ? null : `the fields of ${path}, but ${cure}`;
+    }
+    // As in `length ?? size`, which serves any collection.
+    if (key === "length" && place.usedMembers.has("size")) return null;
     if (isCollection(value)) return `${read}, but no ${value.constructor.name} has such a field`;
     const verdict = this.#watched.judge?.(key);
     if (verdict === "dropped") return `${read}, which the view always drops: add it to the view`;
     if (verdict === "optional") return null;
     const meant = WORD.test(key) ? [...place.fields].find((it) => isTypoOf(key, it)) : undefined;
-    if (meant !== undefined) return `${read}, which is always undefined: did you mean ${meant}?`;
-    if (isDemand || place.wasEmpty) return null;
-    const cure = "correct the name, or give the field a first value, such as null";
-    return `${read}, which is always undefined: ${cure}`;
+    const fault = `${read}, which is always undefined`;
+    if (meant !== undefined) return `${fault}: write ${meant}, or ${FIRST_VALUE}`;
+    if (place.wasEmpty) return null;
+    if (place.hasAnywhere(key)) return `${fault}: read it in a part of ${path}, or ${FIRST_VALUE}`;
+    return isDemand ? null : `${fault}: correct the name, or ${FIRST_VALUE}`;
   }
 
   #isEntry(key: string): boolean {
@@ -151,7 +161,7 @@ export class BlindReads {
   #noting(missed: Set<Miss>): OnMiss {
     return (holder, key, trap) => {
       const { value, place } = holder;
-      if (place.fields.has(key) || (this.#isEntry(key) && !(value instanceof Map))) return;
+      if (place.fields.has(key) || (this.#isEntry(key) && !isSetOrMap(value))) return;
       const known = this.#misses.get(place) ?? new Map<string, Miss | null>();
       this.#misses.set(place, known);
       if (!known.has(key)) {
@@ -208,5 +218,6 @@ function isReadUnseen({ value, path }: Located, position: number): boolean {
 function isCalledByLibrary(trap: CallableFunction): boolean {
   const trace: { stack?: string } = {};
   Error.captureStackTrace?.(trace, trap);
-  return FOREIGN_FRAME.test(trace.stack?.split("\n")[1] ?? "");
+  const [, caller = "", next = ""] = trace.stack?.split("\n") ?? [];
+  return FOREIGN_FRAME.test(LISTING_FRAME.test(caller) ? next : caller);
 }

@@ -15,6 +15,8 @@ export class Place {
   readonly fields = new Set<string>();
   /** An object that is empty at times is probably a dictionary, and may lack any key. */
   wasEmpty = false;
+  /** What a function has read of a Set or a Map here, such as `size`. */
+  readonly usedMembers = new Set<string | symbol>();
   readonly #isEntry: (key: string) => boolean;
   readonly #children = new Map<string, Place>();
   readonly #noted = new WeakSet<object>();
@@ -62,6 +64,11 @@ export type Collection = readonly unknown[] | ReadonlySet<unknown> | ReadonlyMap
 
 export function isCollection(value: object): value is Collection {
   return Array.isArray(value) || value instanceof Set || value instanceof Map;
+}
+
+/** Its items are not its fields. */
+export function isSetOrMap(value: unknown): value is ReadonlySet<unknown> {
+  return value instanceof Set || value instanceof Map;
 }
 
 /** The methods of Dates and bytes refuse a Proxy, and such values have no fields to miss. */

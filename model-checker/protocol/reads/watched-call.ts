@@ -1,5 +1,5 @@
 /** One call of a function on stand-ins for its arguments, which tell what it reads. */
-import { ITEM, isCollection, isWatchable, type Place } from "./places.ts";
+import { ITEM, isCollection, isSetOrMap, isWatchable, type Place } from "./places.ts";
 
 /** A value with the way to it. */
 export interface Located {
@@ -10,6 +10,9 @@ export interface Located {
 
 /** A read of `key` has found nothing in `holder`. The function gets what this returns. */
 export type OnMiss = (holder: Located, key: string, trap: CallableFunction) => unknown;
+
+/** The key of the miss when a function lists the fields of a Set or a Map, which has none. */
+export const ALL_FIELDS = "*";
 
 /** By the value that they stand for, so that an object in two places stays one object. */
 type StandIns = Map<object, object>;
@@ -76,6 +79,7 @@ class Traps implements ProxyHandler<object> {
     const isBox = typeof value !== "object";
     const needsOwnThis = isBox || (isCollection(target) && !Array.isArray(target));
     const found: unknown = Reflect.get(target, key, needsOwnThis ? target : receiver);
+    if (found !== undefined && isSetOrMap(value)) place.usedMembers.add(key);
     if (typeof found === "function")
       return needsOwnThis && key !== "constructor" ? found.bind(target) : found;
     if (typeof key === "symbol") return found;
@@ -102,13 +106,19 @@ class Traps implements ProxyHandler<object> {
     return typeof key === "string" && this.#call.onMiss(this.#holder, key, this.has) !== undefined;
   }
 
+  /** The names of all processes are the same in every state. */
+  #noteShape(): void {
+    this.#call.hasRead ||= this.#holder.path !== "processes";
+  }
+
   ownKeys(target: object): (string | symbol)[] {
-    this.#call.hasRead = true;
+    this.#noteShape();
+    if (isSetOrMap(target)) this.#call.onMiss(this.#holder, ALL_FIELDS, this.ownKeys);
     return Reflect.ownKeys(target);
   }
 
   getOwnPropertyDescriptor(target: object, key: string | symbol): PropertyDescriptor | undefined {
-    this.#call.hasRead = true;
+    this.#noteShape();
     return Reflect.getOwnPropertyDescriptor(target, key);
   }
 

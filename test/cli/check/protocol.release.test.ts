@@ -86,6 +86,7 @@ describe("quorate check FILE.ts", () => {
         [file("misspelt.mjs", "export const protocl = {};")],
         [file("no-step.mjs", "export const protocol = { processes: {} };")],
         [file("stray.mjs", `${counter(1)} export const bound = {};`)],
+        [file("kept.mjs", `${counter(1)}\nconst bounds = {};`)],
         [file("syntax.mjs", "export const = 1;")],
         [file("loops.mjs", counter(1).replace("n < 1", "loop()")), "--max-seconds", "1"],
       ],

@@ -91,6 +91,14 @@ const SOUND: Record<string, AnyProtocol> = {
       return JSON.stringify(one) !== `${JSON.stringify(other)}?`;
     }),
   ),
+  "the size of any collection": commit(
+    claiming("all", ({ manager: { votes } }) => (votes.length ?? votes.size) < 3),
+    new Set(),
+  ),
+  "a walk through fields and items": commit(
+    claiming("all", ({ manager: { votes } }) => [...Object.values(votes), ...votes].length < 3),
+    new Set(),
+  ),
   "a Set": commit(
     claiming("all", ({ manager }) => manager.votes.size < 3 && !manager.votes.has("c")),
     new Set(),
@@ -124,7 +132,33 @@ const SLIPS: Record<string, readonly [AnyProtocol, string, ProtocolBounds?]> = {
     ),
     "one is a string",
   ],
-  "a misspelt field": [commit(claiming("process", (it) => !it.vots)), "did you mean votes?"],
+  "a misspelt field": [commit(claiming("process", (it) => !it.vots)), "write votes, or"],
+  "a field that lies deeper": [
+    commit(claiming("process", (it) => !it.term)),
+    "in a part of process",
+  ],
+  "the fields of a Set": [
+    commit(
+      claiming("all", ({ manager }) => Object.keys(manager.votes).length < 2),
+      new Set(),
+    ),
+    "but a Set has none",
+  ],
+  "`in` for an item of a Set": [
+    commit(
+      claiming("all", ({ manager }) => !("a" in manager.votes)),
+      new Set(),
+    ),
+    "no Set has such a field",
+  ],
+  "all processes as a list": [
+    commit(claiming("all", (all) => Array.from(all).length < 2)),
+    "processes.length, which is always undefined",
+  ],
+  "only the names of all processes": [
+    commit(claiming("all", (all) => !Object.keys(all).some((it: Loose) => it.state))),
+    "never looks into its argument",
+  ],
   "a renamed field": [
     commit(claiming("pair", (one, other) => one.phase === other.phase)),
     "one.phase, which is always undefined",
@@ -268,7 +302,7 @@ describe("explore", () => {
     [{ steps: () => [] }, "nothing ever happens"],
     [{ encode: String }, "no step leads to a new state"],
     [{ violation: () => {} }, "violation returns nothing"],
-    [{ violation: ({ cuont }: Loose) => (cuont === 2 ? "two" : null) }, "did you mean count?"],
+    [{ violation: ({ cuont }: Loose) => (cuont === 2 ? "two" : null) }, "write count, or"],
     [{ sometime: {} }, "there is no sometime"],
     [{ sometimes: { late: async () => false } }, "late must return a boolean"],
   ])("refuses the slip %#", (slip, error) => {
