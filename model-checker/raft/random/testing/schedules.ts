@@ -79,7 +79,7 @@ function boundsArbitrary(servers: readonly number[]): fc.Arbitrary<BoundsFor> {
   });
   // Independent draws would seldom give all the settings of our servers at once.
   const asByDefault = { ...serverSettings, leaseReads: false, reads: UNBOUNDED };
-  const preset = fc.constantFrom<Partial<Bounds>>({}, {}, {}, {}, serverSettings, asByDefault);
+  const preset = fc.constantFrom<Partial<Bounds>>({}, {}, {}, asByDefault, serverSettings, {});
   return fc.tuple(drawn, preset).map(([{ changes, ...rest }, settings]) => (chosen) => {
     // Leases rest on servers that refuse votes while they hear a leader.
     const checkQuorum = rest.checkQuorum || rest.leaseReads;
