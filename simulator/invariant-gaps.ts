@@ -6,6 +6,8 @@ import { UnusedComparisons } from "./unused-comparisons.ts";
 
 /** So many calls are looked at, and more while there is a gap. `BlindReads` keeps their states. */
 const CALLS = 300;
+/** A run has no stack traces, but `BlindReads` needs to know who reads. */
+const FRAMES = 4;
 
 export class InvariantGaps<S> {
   readonly #reads: BlindReads;
@@ -35,9 +37,8 @@ export class InvariantGaps<S> {
   offer(state: S, before: S, returned: unknown): void {
     const isDatabase = contentOf(state) !== undefined;
     if (isDatabase || (++this.#calls > CALLS && this.gap === null)) return;
-    // A run has no stack traces, but `BlindReads` needs to know who reads.
     const { stackTraceLimit } = Error;
-    Error.stackTraceLimit = 1;
+    Error.stackTraceLimit = FRAMES;
     this.#reads.offer([state, before]);
     Error.stackTraceLimit = stackTraceLimit;
     this.#comparisons.offer([state, before], returned);

@@ -68,6 +68,7 @@ describe("an invariant of a state with fields", () => {
     next: count + 1,
     phase: "open",
     list: [count],
+    map: new Map([["ann", count]]),
     // Never empty, and each state has a key that none before it had.
     ids: { root: 0, [`id${count}`]: count } as Record<string, number>,
     queue: new Queue([...Array(count).keys()]),
@@ -100,11 +101,13 @@ describe("an invariant of a state with fields", () => {
     ["looks up a new key in the state before", (s, b) => (b.ids[`id${s.count}`] ?? 0) >= 0],
     ["reads a private field", (s) => Queue.isSorted(s.queue)],
     ["reads a getter", (s) => (s.queue.third ?? 0) >= 0],
+    ["lets a library compare a Map", (s) => expect(s.map).not.toEqual(new Map([["ann", -1]]))],
     ["clones the state", (s) => structuredClone(s).count >= 0],
   ])("passes if it %s", (_, check) => expect(run(check)).not.toThrow());
 
   it.each<[string, Check]>([
     ["reads state.cents, which is always undefined", (s) => !((s.cents as number) < 0)],
+    ["but a Map has none", (s) => Object.values(s.map).every((it) => it < 0)],
     ["never looks into its argument", (s, command: unknown) => command !== "up" || s.count < 0],
     ["Is `return` missing?", (s) => void (s.count >= 0 && s.list.length < s.next)],
     ["gives no verdict in the initial state: it must not be async", async (s) => assert(s.cents)],
