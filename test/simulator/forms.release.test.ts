@@ -118,7 +118,7 @@ describe("a machine that changes in place", () => {
       fc.assert(property, { seed: 1, numRuns: 5 });
     };
     check(100)();
-    expect(check(0)).toThrow(/Counterexample: \[1 command and 0 faults\]/);
+    expect(check(0)).toThrow(/Counterexample: \[1 command and 0 faults \(\w{8}\)\]/);
   });
 });
 

@@ -86,7 +86,8 @@ describe("a correct upgrade", () => {
 
   it("needs no version if nothing changes, and gives the same hash again", () => {
     const options = { ...upgrade, seed: SEED, runs: 2, mayThrow: true };
-    expect(simulate({ ...first }, options).hash).toBe(simulate({ ...first }, options).hash);
+    const next = { ...first, apply: first.apply.bind(first) };
+    expect(simulate(next, options).hash).toBe(simulate(next, options).hash);
   });
 });
 
