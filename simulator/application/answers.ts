@@ -11,17 +11,35 @@ function isA<T>(name: string, value: unknown): value is T {
   return typeof value === "object" && Reflect.get(Object(value), Symbol.toStringTag) === name;
 }
 
+/** Calls no getter: those of Chai's assertions assert. */
+export function fieldOf(value: unknown, name: string): unknown {
+  return Object.getOwnPropertyDescriptor(Object(value), name)?.value;
+}
+
 /** The status of a `Response`, or of a result of Fastify's `inject`. */
 function statusOf(value: unknown): number | undefined {
   if (isA<Response>("Response", value)) return value.status;
-  const { statusCode, body } = Object(value);
+  const [statusCode, body] = [fieldOf(value, "statusCode"), fieldOf(value, "body")];
   return typeof statusCode === "number" && typeof body === "string" ? statusCode : undefined;
 }
 
 /** An error, or a response with the status of one. */
 export function isFailure(outcome: Outcome): boolean {
   if ("error" in outcome) return true;
-  return Number(statusOf(outcome.value) ?? Object(outcome.value).status) >= 400;
+  const { value } = outcome;
+  const isAnswer = (fieldOf(value, "body") ?? fieldOf(value, "error")) !== undefined;
+  return Number(statusOf(value) ?? (isAnswer && fieldOf(value, "status"))) >= 400;
+}
+
+/** `value`, but the body of a streamed `Response` breaks off once `signal` aborts. */
+export function breakable(value: unknown, signal: AbortSignal | undefined): unknown {
+  if (signal === undefined || !isA<Response>("Response", value)) return value;
+  const { headers } = value;
+  // A response of a text has a type. To pipe those too would slow a run down.
+  const type = headers.get("content-type") ?? "stream";
+  const isStreamed = headers.has("transfer-encoding") || /stream|ndjson/.test(type);
+  if (!isStreamed || value.body === null || value.body.locked) return value;
+  return new Response(value.body.pipeThrough(new TransformStream(), { signal }), value);
 }
 
 function responseText(status: number, body: unknown): string {
@@ -33,7 +51,7 @@ function responseText(status: number, body: unknown): string {
 function valueText(value: unknown): string {
   if (isA<Request>("Request", value)) return `Request ${value.method} ${value.url}`;
   const status = statusOf(value);
-  if (status !== undefined) return responseText(status, Object(value).body);
+  if (status !== undefined) return responseText(status, fieldOf(value, "body"));
   return shown(value).replace(/AbortSignal \{[^}]*\}/, "AbortSignal");
 }
 

@@ -2,7 +2,7 @@
 
 import { OutcomeUnknown, Stopped } from "../../shell/interfaces/server.ts";
 import { copyOfResponse } from "../../shell/outcomes/response-copy.ts";
-import { isFailure, type Outcome } from "./answers.ts";
+import { breakable, isFailure, type Outcome } from "./answers.ts";
 import { isMistake } from "./mistakes.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import type { Recorder } from "./recorder.ts";
@@ -17,6 +17,10 @@ export interface Callee {
   readonly process: Process;
   /** For each caller that waits for an answer, the function that breaks its connection. */
   readonly connections: Set<() => void>;
+  /** Aborts when it crashes. */
+  readonly crashed?: AbortSignal;
+  /** Whether it runs the release that a deployment replaces, whose work proves nothing. */
+  readonly isOld?: boolean;
 }
 
 export interface Call {
@@ -75,13 +79,15 @@ export class Calls {
     if (server === null) this.externalCallers.add(caller.name);
     const wait = { due: scheduler.now };
     caller.waits.add(wait);
+    let reached: Callee | null = null;
     return new Promise((resolve, reject) => {
       const reply = (outcome: Outcome, note = (): string => ""): void => {
         const text = recorder.textOf(outcome);
         caller.waits.delete(wait);
         recorder.open.delete(line);
         recorder.trace(() => `${line.text} -> ${text()}${note()}`);
-        if (server !== null) recorder.answered("calls", isFailure(outcome), text);
+        if (server !== null && !reached?.isOld)
+          recorder.answered("calls", isFailure(outcome), text);
         caller.after(network.latency(chance), ANSWER, () =>
           "value" in outcome ? resolve(outcome.value) : rejectQuietly(reject, outcome.error),
         );
@@ -92,7 +98,8 @@ export class Calls {
       };
       const answer = (outcome: Outcome): void => {
         if (!loses("answer")) {
-          return reply("value" in outcome ? { value: copyOfResponse(outcome.value) } : outcome);
+          if ("error" in outcome) return reply(outcome);
+          return reply({ value: breakable(copyOfResponse(outcome.value), reached?.crashed) });
         }
         recorder.reach("a client loses the answer to a call");
         const lost = recorder.textOf(outcome);
@@ -100,6 +107,7 @@ export class Calls {
       };
       const arrive = (): void => {
         const callee = call.callee();
+        reached = callee;
         if (callee === null) return reply({ error: new Stopped({ message: `${server} is down` }) });
         if (loses("request")) return breakOff(() => " (the request was lost)");
         const onBreak = (): void => {

@@ -7,6 +7,7 @@
 import { getCallSites } from "node:util";
 import { sourceLocationOf } from "../../state-machine/source-location.ts";
 import { shown } from "../format.ts";
+import { fieldOf, isFailure, outcomeText } from "./answers.ts";
 import { currentContext } from "./calls.ts";
 import { endsInLookup } from "./lookups.ts";
 import type { Recorder } from "./recorder.ts";
@@ -20,11 +21,25 @@ const FRAMES = 5;
 
 type Check = () => unknown;
 
-/** Such as the result of `filter`, which is truthy even if it has found nothing. */
-function isAlwaysTruthy(value: unknown): boolean {
-  return (
-    typeof value === "function" || (typeof value === "object" && Symbol.iterator in Object(value))
-  );
+/** Stands for a `true` that has come before the answers to the check's own calls. */
+const TOO_EARLY = Symbol();
+
+/** What is wrong with a check that returns `value`, and the cure. Null if nothing is. */
+function misuseOf(value: unknown): readonly [what: string, cure: string] | null {
+  if (value === TOO_EARLY) {
+    const cure = "Await them. `every` and `some` take the promise of an async function for true";
+    return ["returns true before its calls are answered", cure];
+  }
+  const isList = typeof value === "object" && Symbol.iterator in Object(value);
+  if (!isList && typeof value !== "function") return null;
+  const cure = "Return a condition, as with `some` or `every`, or assert and return nothing";
+  return [`returns ${shown(value)}, and all such values are truthy`, cure];
+}
+
+/** A `Response` or a result that reports a failure is truthy too. */
+function isMet(value: unknown): boolean {
+  const saysNo = ["ok", "success"].some((name) => fieldOf(value, name) === false);
+  return Boolean(value) && !saysNo && !isFailure({ value });
 }
 
 export class Checks {
@@ -53,9 +68,10 @@ export class Checks {
       for (let wait = 10; ; wait = Math.min(2 * wait, MAX_POLL_INTERVAL)) {
         try {
           const value = await this.#attempt(key, check);
-          if (isAlwaysTruthy(value)) return this.#refuse(value, unmet);
-          if (value === undefined ? this.#passesSilently(key, check) : value) return;
-          unmet.message = `eventually: the check still returns ${shown(value)}`;
+          const misuse = misuseOf(value);
+          if (misuse !== null) return this.#refuse(misuse, unmet);
+          if (value === undefined ? this.#passesSilently(key, check) : isMet(value)) return;
+          unmet.message = `eventually: the check still returns ${value === undefined ? value : outcomeText({ value })}`;
         } catch (error) {
           if (process.scheduler.now >= giveUpAt) throw error;
         }
@@ -75,7 +91,14 @@ export class Checks {
   }
 
   async #attempt(key: string, check: Check): Promise<unknown> {
-    const value = await contexts.run({ ...currentContext(), role: "check" }, check);
+    const context = { ...currentContext(), mistakes: [] };
+    const { waits } = context.process;
+    const begun = waits.size;
+    const returned = contexts.run(context, check);
+    if (returned === true && waits.size > begun) return TOO_EARLY;
+    const value = await returned;
+    // Its own `catch` has taken the assertion.
+    if (value === undefined && context.mistakes.length > 0) throw context.mistakes[0];
     if (value !== undefined) this.#conditions.add(key);
     return value;
   }
@@ -89,10 +112,13 @@ export class Checks {
   }
 
   /** The stack of `cause` has the check's line. */
-  #refuse(value: unknown, cause: Error): void {
-    const what = `a check of eventually returns ${shown(value)}, and all such values are truthy`;
-    const advice = "Return a condition, as with `some` or `every`, or assert and return nothing";
-    const details = [sourceLocationOf(cause).trim(), advice];
-    this.#recorder.find({ rule: "Your Test", what, details, cause });
+  #refuse([what, cure]: readonly [string, string], cause: Error): void {
+    const details = [sourceLocationOf(cause).trim(), cure];
+    this.#recorder.find({
+      rule: "Your Test",
+      what: `a check of eventually ${what}`,
+      details,
+      cause,
+    });
   }
 }

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../shell/interfaces/error-message.ts";
 import type { Finding } from "../agreement.ts";
-import { diffExcerpts } from "../format.ts";
+import { diffExcerpts, shown } from "../format.ts";
 import type { AnyServer } from "./program-server.ts";
 import type { Process } from "./scheduler.ts";
 import { sleep } from "./timers.ts";
@@ -76,7 +76,9 @@ function isSame(one: Look, other: Look): boolean {
 }
 
 function differs(one: Look, other: Look): Finding {
-  const [a, b] = diffExcerpts(one.text, other.text);
+  const [first, second] = [shown(one.state), shown(other.state)];
+  const [a, b] =
+    first === second ? diffExcerpts(one.text, other.text) : diffExcerpts(first, second);
   const what = `${one.id} and ${other.id} have different states after entry ${one.index}`;
   return {
     rule: "Replicas Agree",

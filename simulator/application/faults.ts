@@ -46,6 +46,8 @@ export class Faults {
   readonly #servers: Servers;
   readonly #clients: readonly Process[];
   readonly #clockJump: number;
+  /** One clock jumps at a time, so that an application can rely on a bound. */
+  #hasJumped = false;
   /** The faults that wait for a step. `name` is that of a server or a client. */
   readonly #aiming = new Set<(name: string, step: Step) => void>();
 
@@ -233,11 +235,12 @@ export class Faults {
   }
 
   #jump(name: string, below: Below): Heal {
-    if (this.#clockJump === 0) return null;
+    if (this.#clockJump === 0 || this.#hasJumped) return null;
     const clock = this.#scheduler.clockOf(name);
     const size = below(2) === 0 ? this.#clockJump : 1 + below(this.#clockJump);
     const move = (by: number): void => {
       clock.ahead += by;
+      this.#hasJumped = !this.#hasJumped;
       this.#recorder.trace(`the clock of ${name} jumps ${by < 0 ? "back" : "ahead"} by ${size} ms`);
     };
     const by = below(2) === 0 ? size : -size;

@@ -49,7 +49,7 @@ export interface ApplicationOptions<S = unknown> {
   readonly timeToRecover?: number;
   /** By how much two clocks differ at most: 500. With 0, they agree. */
   readonly clockSkew?: number;
-  /** How far a clock jumps at most: 5,000. With 0, none does. */
+  /** How far a clock jumps at most: 1,000. With 0, none does. */
   readonly clockJump?: number;
   /**
    * The release of the machine that runs today, or a function that makes it. The servers begin with
@@ -80,7 +80,7 @@ const DEFAULTS: Settings = {
   longestFault: 20_000,
   timeToRecover: 60_000,
   clockSkew: 500,
-  clockJump: 5000,
+  clockJump: 1000,
   serverOptions: {},
 };
 
@@ -102,6 +102,10 @@ export function applicationSettingsOf(options: ApplicationOptions<never>): Setti
   const unknown = faults.find((it) => !allApplicationFaults.includes(it));
   if (unknown !== undefined)
     throw new RangeError(`faults: there is no ${unknown}; there are ${DEFAULTS.faults.join(", ")}`);
+  if (faults.length > 0 && settings.duration < 10 && settings.longestFault < 100)
+    throw new RangeError(
+      "duration and longestFault: these are milliseconds, and too few for a fault",
+    );
   const sizes: Partial<Record<ApplicationFaultKind, number>> = {
     "clock-skew": settings.clockSkew,
     "clock-jump": settings.clockJump,

@@ -101,12 +101,12 @@ export class ProgramServer {
   /** Whether the code that runs now works for a caller, and is no worker of this server. */
   get #isCalled(): boolean {
     const context = contexts.getStore();
-    return context?.role === "handler" || context?.process !== this.#life.process;
+    return context?.isHandler === true || context?.process !== this.#life.process;
   }
 
   #noteRead(): void {
     const { workload } = this.#parts.recorder;
-    workload.hasRead ||= workload.isOn && this.#isCalled;
+    workload.hasRead ||= workload.isOn && this.#isCalled && !this.#life.isOld;
   }
 
   #stale(): unknown {
@@ -168,7 +168,7 @@ export class ProgramServer {
               recorder.reach("a proposal has an unknown outcome");
             const answer = process.isAlive ? outcomeText(outcome) : "no answer before the crash";
             recorder.trace(`${line.text} -> ${answer}`);
-            recorder.answered(work, "error" in outcome, () => answer);
+            if (!this.#life.isOld) recorder.answered(work, "error" in outcome, () => answer);
           },
         );
         return proposal;

@@ -79,6 +79,8 @@ export function applicationProperty<S, R, K extends CommandForm = undefined>(
       const run = await runApplication(application, idle);
       if (run.finding === null) passed = idle;
       deploys = run.deploys;
+      if (!deploys && String(settings.faults) === "rollback")
+        throw new RangeError("faults: a rollback needs `upgradeFrom`");
     }
     const conditions = application.conditions.size;
     const plan = replayed ?? drawApplicationPlan(settings, seed, deploys);

@@ -127,10 +127,10 @@ class TestRun {
       return true;
     });
     const unwatch = watchThrows((error) => {
-      const { process, role } = contexts.getStore() ?? {};
+      const { process, mistakes } = contexts.getStore() ?? {};
       if (process?.scheduler !== scheduler || process === scheduler.root) return;
-      if (process.isAlive && role !== "check")
-        recorder.suspect(error, `the code of ${process.name} throws`);
+      if (mistakes !== undefined) mistakes.push(error);
+      else if (process.isAlive) recorder.suspect(error, `the code of ${process.name} throws`);
     });
     const watch = new RealIoWatch(scheduler);
     try {

@@ -22,8 +22,10 @@ const MAX_BEGUN = 20_000;
 export interface Context {
   readonly process: Process;
   readonly chance: Chance;
-  /** Whether the code serves a call, or is a check of `eventually`. */
-  readonly role?: "handler" | "check";
+  /** Whether the code serves a call. */
+  readonly isHandler?: boolean;
+  /** For a check of `eventually`, which may fail: its mistakes, also those that it has caught. */
+  readonly mistakes?: unknown[];
 }
 
 /** The clocks of a computer, which outlive its processes. Both fields are milliseconds. */
@@ -197,7 +199,7 @@ export class Process {
 
   /** As `run`, for the code that serves a call. */
   handle<T>(act: () => T): T {
-    return contexts.run({ ...this.#context, role: "handler" }, act);
+    return contexts.run({ ...this.#context, isHandler: true }, act);
   }
 
   /** Calls `act` as soon as this process runs: at once, after its pause, or never. */

@@ -1,8 +1,10 @@
 /** The servers of an application's run: each starts, pauses and crashes with the user's code. */
 
+import { setMaxListeners } from "node:events";
 import type { ServerId } from "../../kernel/index.ts";
 import { LocalCluster } from "../../shell/embed/local-cluster.ts";
 import type { Logger } from "../../shell/interfaces/log.ts";
+import { OutcomeUnknown } from "../../shell/interfaces/server.ts";
 import { copyOfResponse } from "../../shell/outcomes/response-copy.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
 import { callText } from "./answers.ts";
@@ -32,6 +34,7 @@ const RULES: Readonly<Record<string, string>> = {
 
 interface Running extends Life {
   server?: AnyServer;
+  readonly crash: AbortController;
   readonly release: Release;
   readonly machine: object;
   /** What the user's program returns. Calls wait for it. */
@@ -68,6 +71,8 @@ export class Servers {
   readonly #digest: Settings["serverOptions"]["digest"];
   /** The release that is tested. In a deployment, the servers begin with another. */
   #newest: Release | undefined;
+  /** If so, a client may well ask for a handler that only the other release has. */
+  #deploys = false;
   /** The handlers of the server that has started last. */
   #someHandlers: unknown;
 
@@ -89,7 +94,7 @@ export class Servers {
     this.calls = new Calls(this.network, recorder);
     const error: Logger["error"] = (what, { event, server }) => {
       // A rollback may come just too late. That server is upgraded again in the end.
-      const isOld = this.#slots.get(server)?.life?.release !== this.#newest;
+      const isOld = this.#slots.get(server)?.life?.isOld;
       const rule = event === "diverged" && isOld ? undefined : RULES[event];
       if (rule === undefined) recorder.trace(what);
       else recorder.find({ rule, what, details: [] });
@@ -129,6 +134,7 @@ export class Servers {
 
   async start(first: Release, newest: Release): Promise<void> {
     this.#newest = newest;
+    this.#deploys = first !== newest;
     for (const slot of this.#slots.values()) {
       slot.release = first;
       this.#change(slot, () => this.#boot(slot));
@@ -189,13 +195,12 @@ export class Servers {
     const slot = this.#slot(id);
     const call = (path: Path, given: unknown[]): Promise<unknown> => {
       let life: Running | null = null;
-      // During a deployment, a client may well ask for what its server does not have yet.
-      const isOld = (): boolean => life?.release !== this.#newest;
       return this.calls.make({
         text: callText(path.join(".") || "the handler", given),
         server: id,
         callee: () => (life = slot.life?.process.isAlive ? slot.life : null),
-        handle: async () => invoke((await life?.handlers.promise)?.target, path, given, isOld()),
+        handle: async () =>
+          invoke((await life?.handlers.promise)?.target, path, given, this.#deploys),
       });
     };
     return stub(() => this.#someHandlers, call);
@@ -257,7 +262,10 @@ export class Servers {
     const handlers: Running["handlers"] = Promise.withResolvers();
     const machine = serverProcess.run(() => machineOf(release.machine, id));
     const connections = new Set<() => void>();
-    const life: Running = { process, serverProcess, connections, handlers, release, machine };
+    const crash = new AbortController();
+    setMaxListeners(0, crash.signal);
+    const callee = { process, connections, crashed: crash.signal, isOld: release !== this.#newest };
+    const life: Running = { ...callee, serverProcess, handlers, crash, release, machine };
     process.beforeStep = (step) => this.beforeStep(id, step);
     slot.life = life;
     const server = (await serverProcess.run(() => this.local.start(id))) as AnyServer;
@@ -293,6 +301,7 @@ export class Servers {
     if (life.connections.size > 0) this.#recorder.reach("a crash interrupts a handler");
     for (const breakOff of life.connections) breakOff();
     life.connections.clear();
+    life.crash.abort(new OutcomeUnknown({ message: `the connection to ${id} broke` }));
     life.serverProcess.resume();
     this.#change(slot, () => life.serverProcess.run(() => this.local.crash(id)));
   }

@@ -12,6 +12,8 @@ const FAILS = {
   workers: "no proposal of a worker succeeds",
   cluster: "the calls of the clients lead to no proposal that succeeds",
 };
+/** A share of the calls. */
+const FEW = 0.2;
 const ADVICE = "So the test checks nothing. Correct the cause, or let some calls be valid";
 
 export type Work = keyof typeof FAILS;
@@ -30,11 +32,12 @@ export class Workload {
   readonly answers: Answer[] = [];
   /** Whether a handler has read the state. */
   hasRead = false;
-  #hasWritten = false;
+  /** Whether the test has put data into the cluster, apart from the load. */
+  #isFilled = false;
 
   answered(work: Work, hasFailed: boolean, text: () => string): void {
     if (this.isOn) this.answers.push({ work, hasFailed, text });
-    if (work !== "calls" && !hasFailed) this.#hasWritten = true;
+    else this.#isFilled ||= work === "handlers" && !hasFailed;
   }
 
   /** The kinds of work that were tried, and whether each has succeeded. */
@@ -44,11 +47,12 @@ export class Workload {
       verdicts.set(work, verdicts.get(work) || !hasFailed);
     }
     if (!verdicts.has("calls")) return verdicts;
-    // Clients may only read. But if nothing is ever written, the calls that fail were the writes.
-    const onlyReads =
-      this.hasRead && (this.#hasWritten || !this.answers.some((it) => it.hasFailed));
-    const hasProposed = verdicts.get("handlers") || verdicts.get("workers");
-    return verdicts.set("cluster", hasProposed || onlyReads);
+    // Clients may only read, or leave the writing to a worker. Then few of their calls fail.
+    const calls = this.answers.filter(({ work }) => work === "calls");
+    const failShare = calls.filter(({ hasFailed }) => hasFailed).length / calls.length;
+    const isServed = this.hasRead || verdicts.get("workers") === true;
+    const works = verdicts.get("handlers") || (isServed && (this.#isFilled || failShare < FEW));
+    return verdicts.set("cluster", works);
   }
 }
 

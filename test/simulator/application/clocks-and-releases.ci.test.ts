@@ -30,6 +30,21 @@ describe("clocks", () => {
     expect(await offsets({ clockSkew: 0 })).toEqual([0, 0]);
   });
 
+  test("never differ by more than the skew and one jump", async () => {
+    let most = 0;
+    const run: Test = async (cluster) => {
+      const stamps: (() => number)[] = [];
+      await cluster.start(() => void stamps.push(AsyncResource.bind(() => Date.now())));
+      setInterval(() => {
+        const times = stamps.map((stamp) => stamp());
+        most = Math.max(most, Math.max(...times) - Math.min(...times));
+      }, 20).unref();
+      await cluster.runClients();
+    };
+    await passes(run, { faults: ["clock-skew", "clock-jump"], duration: 2000 }, 30);
+    expect(most).toBe(1500);
+  });
+
   const comparesStamps: Test = (cluster) => {
     let last = 0;
     return calling((server) => {

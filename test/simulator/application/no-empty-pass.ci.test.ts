@@ -72,6 +72,11 @@ describe("a sound test passes", () => {
     ],
     ["with bad input that Node refuses", served((it, n) => (n % 2 ? new URL("none") : add(it)))],
     ["with an apply that refuses", calling(add), { machine: stumbling(() => raise(Error("no"))) }],
+    ["whose data has a status", calling(async (it) => ({ sum: await add(it), status: 503 }))],
+    [
+      "whose logger copes with any value",
+      testOf(idle, () => (async () => JSON.stringify(1n))().catch(idle)),
+    ],
     ["that only reads", calling((server) => server.read())],
     ["that only reads what may be old", calling((server) => server.stale())],
     [
@@ -196,6 +201,27 @@ describe("a run fails", () => {
       /lead to no proposal that succeeds.*\n.*like this: Response 404/,
     ],
     [
+      "if only the reads and a worker succeed",
+      async (cluster) => {
+        const connect = await cluster.start((server) => {
+          setInterval(() => add(server).catch(idle), 100);
+          return { get: () => server.read(), put: notFound };
+        });
+        await cluster.runClients(() => Promise.allSettled([connect().get(), connect().put()]));
+      },
+      /lead to no proposal that succeeds/,
+    ],
+    [
+      "if only the old release works",
+      async (cluster) => {
+        const upgradeFrom = (server: Server) => () => add(server);
+        const connect = await cluster.start(() => () => raise(Error("unset")), { upgradeFrom });
+        await cluster.runClients(() => connect()().catch(idle));
+      },
+      /no call of a client succeeds.*\n.*unset/,
+      { length: 12 },
+    ],
+    [
       "if the handlers use no cluster",
       calling(() => ({ error: "bad" })),
       /like this: { error: 'bad' }/,
@@ -265,6 +291,17 @@ describe("a run fails", () => {
       /still returns undefined/,
     ],
     [
+      "if a check catches its own assertion",
+      mailing(() => caught(() => assert.fail("no mail"))),
+      /^Your Assertion: no mail/,
+    ],
+    ["if a check returns a failure", mailing(() => notFound), /still returns Response 404/],
+    [
+      "if a check does not await its calls",
+      mailing(() => () => [1].every(async () => sleep(5, false))),
+      /returns true before its calls are answered/,
+    ],
+    [
       "if a check returns a list",
       mailing((mails) => () => [...mails].filter(() => false)),
       /^Your Test: a check of eventually returns \[\]/,
@@ -296,6 +333,25 @@ test("fakes and handlers may have nested methods, which keep their object", asyn
     assert.equal(await connect().v1.sum.propose("5"), 5);
   };
   expect((await passes(run, CALM)).counts["proposals that succeeded"]).toBe(1);
+});
+
+test("a crash breaks off a streamed response", async () => {
+  const errors = new Set<string>();
+  const run: Test = async (cluster) => {
+    const connect = await cluster.start((server) => () => {
+      const start = (out: ReadableStreamDefaultController) =>
+        sleep(200)
+          .then(() => add(server).catch(idle))
+          .then(() => out.close());
+      return new Response(new ReadableStream({ start }));
+    });
+    await cluster.runClients(async () => {
+      const response = await connect()().catch(idle);
+      await response?.text().catch((error) => errors.add(error.name));
+    });
+  };
+  await passes(run, { faults: ["outage"], length: 12, timeToRecover: 20_000 }, 3);
+  expect(errors).toEqual(new Set(["OutcomeUnknown"]));
 });
 
 test("a report shows a request, and a response with the start of its body", async () => {

@@ -430,6 +430,7 @@ test("bad arguments are refused at once", () => {
   expect(withOptions({ fault: [] })).toThrow("there is no fault; there are");
   expect(withOptions({ faults: ["fire"] })).toThrow("faults: there is no fire");
   expect(withOptions({ servers: 0 })).toThrow("servers: 0 is not a whole number from 1");
+  expect(withOptions({ duration: 3, longestFault: 20 })).toThrow("these are milliseconds");
   expect(withOptions({ replay: "nonsense" })).toThrow("replay: this is no token");
   const onDisk = sqliteMachine({ file: "unused.db", schema: "", apply: () => null });
   expect(() => applicationProperty(onDisk as never, idle)).toThrow("cannot wait for real files");
