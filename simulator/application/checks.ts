@@ -71,7 +71,8 @@ export class Checks {
           const misuse = misuseOf(value);
           if (misuse !== null) return this.#refuse(misuse, unmet);
           if (value === undefined ? this.#passesSilently(key, check) : isMet(value)) return;
-          unmet.message = `eventually: the check still returns ${value === undefined ? value : outcomeText({ value })}`;
+          const text = value === undefined ? value : outcomeText({ value });
+          unmet.message = `eventually: the check still returns ${text}`;
         } catch (error) {
           if (process.scheduler.now >= giveUpAt) throw error;
         }
