@@ -1,5 +1,6 @@
 /** The linearizability check. Partitions are checked independently (P-compositionality). */
 
+import type { Explained } from "./blind-spots.ts";
 import { assertKnownMembers } from "./derived-models.ts";
 import { explain, type Failure } from "./explain.ts";
 import type { History, Model } from "./model.ts";
@@ -9,7 +10,7 @@ import { itemsOf, type PersistentQueue, persistentQueue } from "./persistent-que
 import { inProgramOrder, keepsProgramOrder } from "./program-order.ts";
 import { Search } from "./search.ts";
 import { timelineOf } from "./timeline.ts";
-import { type Explained, FINER_CLOCK, vacuityOf } from "./vacuity.ts";
+import { FINER_CLOCK, vacuityOf } from "./vacuity.ts";
 import { validateHistory } from "./validate-history.ts";
 
 /** Limits of a check. Without them it runs until it has a verdict or reaches the memory limit. */
@@ -181,7 +182,7 @@ function* decideAll<State, Input, Output>(
     return { verdict: "unknown", reason, decided: linearizations.length, steps, partitions };
   const histories = new Map(parts);
   const objects = linearizations.map(({ partition, order }) => {
-    return { order, history: histories.get(partition) as History<Input, Output> };
+    return { partition, order, history: histories.get(partition) as History<Input, Output> };
   });
   const gap = vacuityOf(model, objects) ?? coarseClockGap(model, objects);
   if (gap !== null) return { verdict: "incomplete", gap, linearizations, steps, partitions };

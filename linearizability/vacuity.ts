@@ -1,14 +1,9 @@
 /** Finds out whether a history is linearizable only because nothing in it could be wrong. */
-import { type History, type Model, type Operation, unknown } from "./model.ts";
+import { blindSpotOf, type Explained, mayChange, OTHER_OUTPUTS } from "./blind-spots.ts";
+import { type History, type Model, unknown } from "./model.ts";
 
-/** One object of a history: its operations, and an order that explains them. */
-export interface Explained<Input, Output> {
-  readonly history: History<Input, Output>;
-  readonly order: History<Input, Output>;
-}
-
-/** No output is all of these. */
-const OTHER_OUTPUTS: readonly unknown[] = ["an output that no operation has", true, false];
+/** If each call lasts so many times longer than all starts and all ends take, clocks differ. */
+const CLOCKS_APART = 1e6;
 
 /** Why the verdict says nothing, with the cure; or null. */
 export function vacuityOf<State, Input, Output>(
@@ -19,11 +14,10 @@ export function vacuityOf<State, Input, Output>(
   const answered = all.filter(({ response }) => response !== null);
   if (answered.length === 0) return "no operation has succeeded: see why the clients get no answer";
   const isChecked = ({ order }: Explained<Input, Output>): boolean => canRefuse(model, order);
-  const mayChange = ({ input, response }: Operation<Input, Output>): boolean =>
-    model.isReadOnly?.(input, response === null ? unknown : response.output) !== true;
   const isShared = ({ history }: Explained<Input, Output>): boolean =>
-    objects.length === 1 || (history.length > 1 && history.some(mayChange));
-  if (objects.some((it) => isShared(it) && isChecked(it))) return lackOfOrder(answered);
+    objects.length === 1 || (history.length > 1 && history.some((it) => mayChange(model, it)));
+  if (objects.some((it) => isShared(it) && isChecked(it)))
+    return lackOfOrder(answered) ?? blindSpotOf(model, objects);
   if (objects.some(isChecked))
     return "no object is both changed and read: give a read and its writes the same key";
   return (
@@ -66,7 +60,11 @@ function lackOfOrder<Input, Output>(answered: History<Input, Output>): string | 
     (it) => it.invoked === firstEnd && it.response?.at === firstEnd,
   );
   const hasOneEach = new Set(answered.map(({ process }) => process)).size === answered.length;
-  const isTwoClocks = lastStart < firstEnd && !hasOneEach;
+  const firstStart = answered.reduce((least, it) => Math.min(least, it.invoked), Infinity);
+  const lastEnd = answered.reduce((most, it) => Math.max(most, it.response?.at ?? 0), -Infinity);
+  const spread = lastStart - firstStart + (lastEnd - firstEnd);
+  const isFarApart = firstEnd - lastStart > CLOCKS_APART * (spread + 1);
+  const isTwoClocks = isFarApart || (lastStart < firstEnd && !hasOneEach);
   if (answered.length === 1 || !(isOneMoment || isTwoClocks)) return null;
   return `no operation ends before another begins, so any order would do: ${FINER_CLOCK}`;
 }

@@ -39,8 +39,12 @@ export function formatOf(text: string): HistoryFormat | null {
  */
 export function parseHistory(
   text: string,
-  format: HistoryFormat | "auto",
+  format: HistoryFormat | "auto" = "auto",
 ): readonly Call[] | HistoryError {
+  if (format !== "auto" && !historyFormats.includes(format)) {
+    const fault = `expected the format auto, ${historyFormats.join(", ")}; found ${format}`;
+    return { line: 1, fault };
+  }
   const content = text.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
   if (content.trim() === "") return { line: 1, fault: "the history is empty" };
   const actual = format === "auto" ? formatOf(content) : format;

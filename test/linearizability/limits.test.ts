@@ -142,7 +142,7 @@ describe("what has no response", () => {
     ["may take effect long after", [flip, look(0, 100), look(1, 200)], "linearizable"],
     ["takes effect once", [flip, look(1, 100), look(0, 200)], "violated"],
     ["not before it is invoked", [look(1, 0), flip], "violated"],
-    ["two do it twice", [flip, { ...flip }, look(1, 100), look(0, 200)], "linearizable"],
+    ["two do it twice", [flip, { ...flip }, look(1, 100), look(0, 200)], "incomplete"],
   ])("%s", (_, history, verdict) => {
     expect(checkLinearizability(toggle, history).verdict).toBe(verdict);
   });

@@ -26,12 +26,26 @@ function call(input: unknown, invoked: number, at: number, output: unknown, proc
 const WRITE = { kind: "write", value: 1 };
 const READ = { kind: "read" };
 const written = call(WRITE, 1, 2, null);
+const lost = { ...written, response: null };
+const checked = [written, call(READ, 3, 4, 1)];
+
+function readOf(key: unknown, output: unknown) {
+  return call({ ...READ, key }, 7, 8, output);
+}
+
+function apart(writtenKey: unknown, readKey: unknown) {
+  return [call({ ...WRITE, key: writtenKey }, 5, 6, null), readOf(readKey, null)];
+}
 
 describe("in a program", () => {
   it.each([
     ["a read of a write", [written, call(READ, 3, 4, 1)]],
     ["a read beside a write", [written, call(READ, 2, 3, null, "b")]],
     ["a lost write", [{ ...written, response: null }, call(READ, 3, 4, null, "b")]],
+    ["two lost writes beside one that is acknowledged", [written, lost, lost, call(READ, 3, 4, 1)]],
+    ["one long overlap", [call(WRITE, 0, 5000, null), call(READ, 0, 5000, 1, "b")]],
+    ["keys that are only written or only read", [...checked, ...apart("user/1", "user/2")]],
+    ["two spellings that are both read", [...checked, ...apart("a", "A"), readOf("a", 1)]],
     ["times that touch", [written, call(READ, 2, 2, 1), call(READ, 2, 3, 1)]],
     ["overlapping calls of a process", [written, call(READ, 1, 3, null), call(READ, 4, 5, 1)]],
   ])("%s is linearizable", (_, history) => {
@@ -50,6 +64,11 @@ describe("in a program", () => {
     ["no object is both", [written, call({ ...READ, key: "x" }, 3, 4, null)]],
     ["any order would do", [call(WRITE, 5, 5, null), call(READ, 5, 5, null, "b")]],
     ["any order would do", [call(WRITE, 1, 1e12, null), call(READ, 2, 2e12, null)]],
+    ["any order would do", [call(WRITE, 1, 1e12, null), call(READ, 9, 1e12 + 9, null, "b")]],
+    ["no write is acknowledged", [lost, lost, call(READ, 3, 4, 1, "b")]],
+    ["is only written", [...checked, ...apart("é/7", "%C3%A9%2F7")]],
+    ["is only written", [...checked, ...apart("/User", "user")]],
+    ["is only written", [...checked, ...apart(7, "7")]],
     ["equal times", [call(READ, 0, 0, null), written, call(READ, 2, 3, null)]],
   ])("is incomplete because %s: %#", (gap, history) => {
     expect(verdictOf(register, history)).toMatch(new RegExp(`^incomplete: .*${gap}`));
@@ -71,6 +90,36 @@ describe("in a program", () => {
     expect(verdictOf({ name: "mutex", initial: false, step }, history)).toBe("linearizable");
   });
 
+  describe("with a counter that ignores unknown kinds", () => {
+    const step = (n: number, { kind }: { kind: string }, output: unknown) => {
+      if (kind === "add") return [n + 1];
+      return kind !== "read" || output === unknown || output === n ? [n] : [];
+    };
+    const counter = { name: "counter", initial: 0, step };
+    const add = call({ kind: "add" }, 1, 2, "ok");
+    const sound = [add, call(READ, 3, 4, 1)];
+    const get = call({ kind: "get" }, 5, 6, 0);
+
+    it("is incomplete if such a kind has an answer", () => {
+      expect(verdictOf(counter, [...sound, call({ kind: "ping" }, 5, 6, null)])).toBe(
+        "linearizable",
+      );
+      expect(verdictOf(counter, [...sound, get])).toContain('ignores "get"');
+    });
+
+    it("passes if the model names the kind", () => {
+      const strict: typeof step = (n, input, output) =>
+        ["add", "read", "get"].includes(input.kind) ? step(n, input, output) : [];
+      expect(verdictOf({ ...counter, step: strict }, [...sound, get])).toBe("linearizable");
+    });
+
+    it("is incomplete if no change is acknowledged", () => {
+      const open = [add, add].map((it) => ({ ...it, response: null }));
+      expect(verdictOf(counter, [...open, ...sound])).toBe("linearizable");
+      expect(verdictOf(counter, [...open, call(READ, 3, 4, 1)])).toContain("no write is");
+    });
+  });
+
   it("does not pass a model that refuses nothing", () => {
     const counter = (step: (count: number, input: unknown, output: unknown) => unknown) =>
       verdictOf({ name: "counter", initial: 0, step }, [call("add", 1, 2, 7)]);
@@ -81,7 +130,7 @@ describe("in a program", () => {
 
 describe("in a file", () => {
   function verdictIn(events: readonly object[], model = "register"): string {
-    const calls = parseHistory(JSON.stringify(events), "auto");
+    const calls = parseHistory(JSON.stringify(events));
     const named = namedModels.get(model)!;
     const operations = isHistoryError(calls) ? calls : operationsOf(named, calls);
     return isHistoryError(operations) ? operations.fault : verdictOf(named.model, operations);
@@ -112,6 +161,13 @@ describe("in a file", () => {
   ])("%s show that logs were joined end to end", (_, stamp) => {
     expect(verdictIn([...write(stamp), ...read(stamp, 1)])).toBe("linearizable");
     expect(verdictIn([...read(stamp, null), ...write(stamp)])).toContain("sort the events");
+  });
+
+  it("refuses an unknown format", () => {
+    expect(parseHistory("[]", "jsonl" as never)).toHaveProperty(
+      "fault",
+      expect.stringMatching("found jsonl"),
+    );
   });
 
   it("refuses a time that it cannot read", () => {
