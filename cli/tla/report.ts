@@ -29,6 +29,8 @@ export interface TlaRun<Result = TlaResult> {
   readonly isHidden?: boolean;
 }
 
+const MOST_NAMES = 10;
+
 type AnyRun = TlaRun<TlaResult | SimulationResult>;
 
 export function judgeSearch({ model, result, isHidden }: TlaRun): Judgement {
@@ -169,6 +171,7 @@ export function findingsOf(run: AnyRun): object {
     witnesses,
     properties: requirementsOf(run),
     leftOut: model.leftOut.map(leftOutText),
+    unchecked: uncheckedOf(run),
     violation: violation === null ? null : violationData(violation),
     trace: violation === null ? null : traceData(violation, model),
   };
@@ -230,12 +233,26 @@ export function reportLines(
     "",
     ...figures,
     ...(requirements.length > 0 ? ["", ...requirements] : []),
+    ...uncheckedLines(run),
     ...model.leftOut.map((part) => `  left out (--without-liveness): ${leftOutText(part)}`),
     ...(verbose ? ["", ...actions] : []),
     ...(violation === null || violation.trace.length === 0
       ? []
       : ["", ...traceLines(violation, model)]),
   ];
+}
+
+/** After a pass: the formulas of the module that the configuration does not name. */
+function uncheckedOf({ model, result }: AnyRun): readonly string[] {
+  const isPass = result.verdict === "exhausted" || result.verdict === "simulated";
+  return (isPass && model.requests?.().unchecked) || [];
+}
+
+function uncheckedLines(run: AnyRun): readonly string[] {
+  const names = uncheckedOf(run);
+  if (names.length === 0) return [];
+  const more = names.length > MOST_NAMES ? `, and ${names.length - MOST_NAMES} more` : "";
+  return [`  defined, but not checked: ${names.slice(0, MOST_NAMES).join(", ")}${more}`];
 }
 
 /** The constraints and reductions that a verdict depends on. */

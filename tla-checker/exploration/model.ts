@@ -17,8 +17,10 @@ import type { Linker } from "../scopes/linker.ts";
 import type { Scope } from "../scopes/scope.ts";
 import { run } from "../standard/index.ts";
 import type { ConfigName, ModelConfig } from "../syntax/config.ts";
+import { mentionOf } from "../syntax/outline.ts";
 import { type Expression, type FindModule, type Span, TlaError } from "../syntax/tree.ts";
 import type { Value } from "../values/index.ts";
+import type { Behaviour } from "./dead-actions.ts";
 import {
   type Fingerprint,
   fingerprinting,
@@ -96,7 +98,9 @@ export function loadModel(
 ): TlaModel {
   const { linker, scope } = link(root, find, config);
   const builder = new ModelBuilder(root, linker, scope, config, options);
-  const requests = (): Requests => requestsOf(root, find, config, (it) => builder.named(it));
+  let known: Requests | undefined;
+  const requests = (): Requests =>
+    (known ??= requestsOf(root, find, config, (it) => builder.named(it), builder.texts()));
   return { ...builder.assemble(), requests };
 }
 
@@ -160,9 +164,16 @@ class ModelBuilder {
     if (this.scope.lookup(name) === undefined) {
       throw new TlaError(`${name} is not defined in module ${this.root}`, at);
     }
+    return { expression: mentionOf({ name, at }), scope: this.scope };
+  }
+
+  texts(): Behaviour {
+    const { init, next } = this.behaviour();
+    const { constraints, actionConstraints } = this.config;
     return {
-      expression: { kind: "apply", instance: [], name, arguments: [], at },
-      scope: this.scope,
+      init: init.map(({ expression }) => expression),
+      next: next.map(({ expression }) => expression),
+      constraints: [...constraints, ...actionConstraints].map(mentionOf),
     };
   }
 

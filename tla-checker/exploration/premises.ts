@@ -36,10 +36,17 @@ function searchGaps(model: TlaModel, result: TlaResult, within: string): readonl
     return [`there is no fair behaviour${within}, so liveness holds vacuously`];
   if (distinct === 1 && (model.reductions ?? []).length === 0)
     return [`no step leads to a second state${within}`];
-  const { mayNeverHappen = () => true } = model.requests?.() ?? {};
+  const { unexplained = () => [], assumed = [] } = model.requests?.() ?? {};
+  const { initial = 0, states = 0 } = result.cutOff ?? {};
+  if (assumed.length > 0 && initial + states > 0) {
+    const cure = "make it an INVARIANT, or add one";
+    return [
+      `only types are checked, and the CONSTRAINT ${assumed[0]} hides its violations: ${cure}`,
+    ];
+  }
   const idle = actions.filter(({ generated }) => generated === 0).map(({ name }) => name);
   if (idle.length === actions.length) return ["no action is ever enabled"];
-  const dead = idle.filter((name) => name !== UNNAMED && !mayNeverHappen(name));
+  const dead = unexplained(idle.filter((name) => name !== UNNAMED));
   if (dead.length === 0) return [];
   const cure = `correct the guard, or add "\\* _NEVER: ${dead.join(" ")}" to the configuration`;
   return [`no state enables ${dead.join(" or ")}: ${cure}`];

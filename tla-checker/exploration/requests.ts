@@ -1,15 +1,27 @@
 /** What a configuration asks for, as far as that shows whether a pass means anything. */
 import { ACTION, dependence, STATE, TEMPORAL } from "../scopes/dependence.ts";
-import type { ConfigName, ConfigValue, ModelConfig } from "../syntax/config.ts";
+import type { ConfigName, ModelConfig } from "../syntax/config.ts";
+import { childrenOf, closure, namesIn, Outline } from "../syntax/outline.ts";
 import { partsOfUnits, usesOf } from "../syntax/parts.ts";
-import type { Expression, FindModule, Unit } from "../syntax/tree.ts";
+import type { FindModule, Unit } from "../syntax/tree.ts";
+import { type Behaviour, explainedByConstants } from "./dead-actions.ts";
+import {
+  checksTypesOnly,
+  constraintsWithoutBound,
+  strayTexts,
+  undoneAssignments,
+} from "./slips.ts";
 import type { Goal } from "./temporal.ts";
 
 export interface Requests {
   /** Why the configuration checks less than it seems to, as sentences without a full stop. */
   readonly gaps: readonly string[];
-  /** Whether it is no mistake if this action never happens. */
-  readonly mayNeverHappen: (action: string) => boolean;
+  /** Those of `actions` for which it is a mistake if they never happen. */
+  readonly unexplained: (actions: readonly string[]) => readonly string[];
+  /** The formulas of the module that nothing uses. */
+  readonly unchecked: readonly string[];
+  /** Constraints that look like the invariant which the configuration lacks. */
+  readonly assumed: readonly string[];
   /** Whether it asks for nothing but the absence of deadlocks and of failed assertions. */
   readonly isEmpty: boolean;
 }
@@ -22,34 +34,42 @@ export function requestsOf(
   find: FindModule,
   config: ModelConfig,
   goalOf: GoalOf,
+  behaviour: Behaviour,
 ): Requests {
   const levelOf = (named: ConfigName): number => {
     const { expression, scope } = goalOf(named);
     return dependence(expression, scope);
   };
-  const { invariants, properties, postconditions, witnesses, constants, never } = config;
+  const { invariants, properties, postconditions, witnesses, never } = config;
   const units = unitsOf(root, find);
   const isEmpty = [invariants, properties, postconditions, witnesses].flat().length === 0;
-  const forgotten =
-    isEmpty && config.checkDeadlock !== true ? unusedFormulas(units, config, levelOf) : [];
+  const unchecked = unusedFormulas(units, config, levelOf);
+  const isForgotten = isEmpty && config.checkDeadlock !== true && unchecked.length > 0;
+  const outline = new Outline(root, find, config);
+  const fixed = invariants.filter((it) => levelOf(it) === 0);
   const gaps = [
-    ...invariants
-      .filter((it) => levelOf(it) === 0)
-      .map(({ name }) => `the invariant ${name} reads no variable`),
+    ...(fixed.length === invariants.length + properties.length ? fixed : []).map(
+      ({ name }) => `the invariant ${name} reads no variable`,
+    ),
     ...properties
       .filter((it) => (levelOf(it) & TEMPORAL) === 0)
       .map(({ name }) => `the PROPERTY ${name} is only about initial states: make it an INVARIANT`),
-    ...(forgotten.length === 0 ? [] : [forgottenGap(forgotten)]),
+    ...(isForgotten ? [forgottenGap(unchecked)] : []),
+    ...strayTexts(outline, config, behaviour),
+    ...undoneAssignments(outline, behaviour),
   ];
-  // Such a constant usually turns a feature off, and with it any number of actions.
-  const hasSwitch =
-    constants.some(({ value }) => isOff(value)) ||
-    config.replacements.some(({ replacement }) =>
-      units.some((it) => it.kind === "operator" && it.name === replacement && isOff(it.body)),
-    );
   // PlusCal adds `Terminating`, also to an algorithm that never ends.
   const excused = ["Terminating", ...never.map(({ name }) => name)];
-  return { gaps, isEmpty, mayNeverHappen: (action) => hasSwitch || excused.includes(action) };
+  let isExplained: ((action: string) => boolean) | undefined;
+  const unexplained = (actions: readonly string[]): readonly string[] =>
+    actions.filter((it) => {
+      if (excused.includes(it)) return false;
+      isExplained ??= explainedByConstants(outline, config, behaviour);
+      return !isExplained(it);
+    });
+  const isTypesOnly = invariants.length > 0 && checksTypesOnly(outline, config);
+  const assumed = isTypesOnly ? constraintsWithoutBound(outline, config) : [];
+  return { gaps, isEmpty, unchecked, assumed, unexplained };
 }
 
 function forgottenGap(names: readonly string[]): string {
@@ -74,13 +94,20 @@ function unusedFormulas(
 ): readonly string[] {
   const { specification, init, next, view, alias, constraints } = config;
   const named = [specification, init, next, view, alias, ...constraints].map((it) => it?.name);
+  const { invariants, properties, postconditions, witnesses, replacements } = config;
+  const asked = [
+    ...[...invariants, ...properties, ...postconditions, ...witnesses].map(({ name }) => name),
+    ...replacements.map(({ replacement }) => replacement),
+  ];
   const bodies = partsOfUnits(units).map(({ expression }) => expression);
+  const used = new Set(namesIn(closure(bodies, childrenOf)));
   const isUnused = ({ name, parameters, local, body }: Definition): boolean =>
     parameters.length === 0 &&
     !local &&
     body.kind !== "tuple" &&
     !named.includes(name) &&
-    bodies.every((it) => usesOf(name, it) === 0);
+    !asked.includes(name) &&
+    !used.has(name);
   const isDemand = (unit: Definition): boolean => {
     const level = levelOf(unit);
     if ((level & TEMPORAL) === 0) return (level & (STATE | ACTION)) === STATE;
@@ -90,11 +117,4 @@ function unusedFormulas(
     .filter((it) => it.kind === "operator")
     .filter((it) => isUnused(it) && isDemand(it))
     .map(({ name }) => name);
-}
-
-/** Whether it is 0, FALSE or the empty set. */
-function isOff(it: ConfigValue | Expression): boolean {
-  if (it.kind === "set") return it.elements.length === 0;
-  if (it.kind === "apply") return it.name === "FALSE";
-  return (it.kind === "number" || it.kind === "boolean") && !it.value;
 }
