@@ -51,6 +51,7 @@ describe("quorate tla check, where everything holds", () => {
     expect(JSON.parse(stdout)).toEqual({
       verdict: "exhausted",
       gaps: [],
+      unchecked: ["DebugOneLeaderInv"],
       liveness: null,
       loop: null,
       witnesses: [],
