@@ -137,7 +137,8 @@ function twoSpellings<State, Input, Output>(
   for (const key of keysWith(false)) {
     if (!written.has(plainKey(key))) continue;
     const [a, b] = [written.get(plainKey(key)), key].map((it) => JSON.stringify(it));
-    return `the key ${a} is only written, and ${b} is only read: spell both alike, or read ${a} too`;
+    const cure = `spell both alike, or read ${a} too`;
+    return `the key ${a} is only written, and ${b} is only read: ${cure}`;
   }
   return null;
 }

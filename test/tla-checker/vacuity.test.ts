@@ -140,7 +140,7 @@ describe("a text in a comparison", () => {
   });
 });
 
-it("is incomplete if UNCHANGED undoes an assignment, unless it restricts a whole action", async () => {
+it("is incomplete if UNCHANGED undoes an assignment, unless it restricts Next", async () => {
   expect(await lockGaps({ more: tla`Live /\ UNCHANGED n` })).toBe("");
   expect(await lockGaps({ more: tla`Go(p, "cs") /\ n' = n /\ UNCHANGED n` })).toBe("");
   const more = tla`Go(p, "cs") /\ (n = 0 \/ n' = n + 1) /\ UNCHANGED <<n>>`;
