@@ -15,8 +15,19 @@ interface Applied<State, Input, Output> {
   readonly operation: Operation<Input, Output>;
 }
 
+const refuse = (): never => {
+  throw new TypeError("the model looks into an output");
+};
+/** A model may forbid only some answers, such as a negative balance. To look for one throws. */
+const UNREADABLE = new Proxy({}, { get: refuse, has: refuse, ownKeys: refuse });
+
 /** No output is all of these. */
-export const OTHER_OUTPUTS: readonly unknown[] = ["an output that no operation has", true, false];
+export const OTHER_OUTPUTS: readonly unknown[] = [
+  "an output that no operation has",
+  true,
+  false,
+  UNREADABLE,
+];
 
 const UTF8 = new TextDecoder();
 const KIND_FIELDS = ["kind", "type", "op", "f"];

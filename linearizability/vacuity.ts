@@ -22,7 +22,7 @@ export function vacuityOf<State, Input, Output>(
     return "no object is both changed and read: give a read and its writes the same key";
   return (
     `the model ${model.name} would accept any answer of these operations: record a read that ` +
-    "succeeds, and let a model of your own return [] for a wrong output"
+    "succeeds, and let a model of your own return [] for each output but the right ones"
   );
 }
 

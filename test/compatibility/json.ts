@@ -21,7 +21,8 @@ const DICTIONARY = /^simulate \$\.counts$/;
 
 /**
  * The solver chooses which lists of a counterexample are empty. The second bug needs outgoing
- * voters, the third is about learners, and the fourth needs an effect with an index.
+ * voters, the third is about learners, the fourth needs an effect with an index, and the fifth a
+ * learner that catches up.
  */
 const REFUTATIONS = [
   ["--bug=vote-twice", "--case=request-vote-request to follower"],

@@ -40,12 +40,15 @@ it.each<[Kind, Kind]>([
 
   /** A burst, so that messages are as full as the leader makes them. Then one long command. */
   async function write(name: string): Promise<void> {
-    await commit(servers, `${name} begins`);
-    const leader = servers.find((it) => it.status().role === "leader");
     const burst = Array.from({ length: 600 }, (_, at) => `${name} ${at} \n\t\u2028\ud800😀>`);
-    await Promise.allSettled(
-      burst.map((it) => leader?.propose(it).then(() => acknowledged.push(it))),
-    );
+    // On a busy machine, a change of the leader may lose the burst, and then no snapshot is due.
+    for (const enough = acknowledged.length + 100; acknowledged.length < enough; ) {
+      await commit(servers, `${name} begins`);
+      const leader = servers.find((it) => it.status().role === "leader");
+      await Promise.allSettled(
+        burst.map((it) => leader?.propose(it).then(() => acknowledged.push(it))),
+      );
+    }
     const long = name.padEnd(200_000, "é");
     await commit(servers, long);
     acknowledged.push(long);

@@ -120,6 +120,13 @@ describe("in a program", () => {
     });
   });
 
+  it("passes a model that forbids only some answers", () => {
+    const step = (state: null, _input: unknown, output: unknown) =>
+      Object(output).balance < 0 ? [] : [state];
+    const history = [call("pay", 1, 2, { balance: 7 })];
+    expect(verdictOf({ name: "till", initial: null, step }, history)).toBe("linearizable");
+  });
+
   it("does not pass a model that refuses nothing", () => {
     const counter = (step: (count: number, input: unknown, output: unknown) => unknown) =>
       verdictOf({ name: "counter", initial: 0, step }, [call("add", 1, 2, 7)]);

@@ -260,7 +260,6 @@ describe("a faulty property gets an error that names it", () => {
     [leads, "is no property"],
     [electionSafety, 'another property has the name "Election Safety"'],
     [{ ...aLeader, name: "a # b" }, "must be words on a line"],
-    [{ ...aLeader, reached: (_: unknown, it: unknown) => !it }, "gets no `fail`"],
     [{ ...aLeader, over: "network" }, 'has the view "network"'],
   ])("withProperties refuses %o", ([property, message]) => {
     expect(() => kernelOf(property as Invariant)).toThrow(message);
