@@ -29,6 +29,7 @@ const REFUTATIONS = [
   ["--bug=elect-by-new-voters", "--case=request-vote-response to candidate"],
   ["--bug=learner-campaigns", "--case=election-timeout to follower"],
   ["--bug=follower-reads-alone", "--case=read to follower"],
+  ["--bug=read-quorum-counts-learners", "--case=heartbeat-response to leader"],
 ];
 
 /** The path and type of every field. `null` says nothing about the type of its field. */
