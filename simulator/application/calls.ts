@@ -8,9 +8,13 @@ import type { SimulatedNetwork } from "./network.ts";
 import type { Recorder } from "./recorder.ts";
 import { ANSWER, type Context, contexts, type Process } from "./scheduler.ts";
 import { rejectQuietly } from "./thrown.ts";
+import { Unawaited } from "./unawaited.ts";
 
 /** The connection to a server that is paused breaks within so many milliseconds. */
 const PATIENCE = 1500;
+
+/** The name of the process that runs the test's own code. */
+export const TEST = "the test";
 
 /** A process that takes calls. */
 export interface Callee {
@@ -52,6 +56,7 @@ export class Calls {
   readonly externalCallers: Set<string> = new Set();
   /** What external systems have thrown. */
   readonly externalErrors: WeakSet<object> = new WeakSet();
+  readonly unawaited: Unawaited = new Unawaited();
   /** The handlers that run, each by its process. Their callers may have stopped waiting. */
   readonly #handlers = new Set<{ readonly process: Process }>();
   readonly #network: SimulatedNetwork;
@@ -80,9 +85,10 @@ export class Calls {
     const wait = { due: scheduler.now };
     caller.waits.add(wait);
     let reached: Callee | null = null;
-    return new Promise((resolve, reject) => {
+    const promise = new Promise((resolve, reject) => {
       const reply = (outcome: Outcome, note = (): string => ""): void => {
         const text = recorder.textOf(outcome);
+        if ("value" in outcome) onAnswer?.(outcome.value);
         caller.waits.delete(wait);
         recorder.open.delete(line);
         recorder.trace(() => `${line.text} -> ${text()}${note()}`);
@@ -128,6 +134,9 @@ export class Calls {
       const [external = ""] = call.text.split("(");
       caller.after(0, { text: `it calls ${call.text}`, external }, send);
     });
+    // A server or a client may well send something, and not care for the answer.
+    const onAnswer = caller.name === TEST ? this.unawaited.watch(promise, call.text) : null;
+    return promise;
   }
 
   #serve(

@@ -5,7 +5,7 @@ import { catchUncaught } from "../host/uncaught.ts";
 import type { Run } from "../result.ts";
 import { callText } from "./answers.ts";
 import type { Remote, SimulatedCluster } from "./api.ts";
-import { currentContext, whenSettled } from "./calls.ts";
+import { currentContext, TEST, whenSettled } from "./calls.ts";
 import { Checks, MAX_POLL_INTERVAL } from "./checks.ts";
 import { Clients } from "./clients.ts";
 import { skewClocks } from "./clocks.ts";
@@ -107,7 +107,7 @@ class TestRun {
     this.#recorder = new Recorder(() => scheduler.now, purpose === "shown");
     this.#checks = new Checks(application.conditions, this.#recorder);
     this.#deadline = settings.timeToRecover;
-    this.#test = scheduler.spawn("the test");
+    this.#test = scheduler.spawn(TEST);
     this.#external = scheduler.spawn("an external system");
     this.#clients = new Clients(plan, settings.clients, scheduler, this.#recorder);
     this.#servers = new Servers(plan, settings, scheduler, this.#recorder);
@@ -215,7 +215,10 @@ class TestRun {
     );
     if (this.#checks.open > 0)
       this.#recorder.find({ rule: "Your Test", what: UNAWAITED_CHECK, details: [] });
-    const finding = await compareStates(() => this.#servers.holders, scheduler.root);
+    const servers = this.#servers;
+    const finding =
+      servers.calls.unawaited.finding ??
+      (await compareStates(() => servers.holders, scheduler.root));
     if (finding !== null) this.#recorder.find(finding);
     this.#hasEnded = true;
   }

@@ -61,6 +61,14 @@ const mailing =
     })(cluster);
     for (const id of ids) await cluster.eventually(checkOf(mails, id) as () => void);
   };
+/** A test that ends with `last`, which gets a handler that answers false. */
+const asking =
+  (last: (ask: () => Promise<boolean>) => unknown): Test =>
+  async (cluster) => {
+    const connect = await cluster.start(() => () => false);
+    await cluster.runClients();
+    await last(connect());
+  };
 const lookUp = (mails: Map<number, string>, id: number) => mails.get(id);
 
 describe("a sound test passes", () => {
@@ -76,6 +84,15 @@ describe("a sound test passes", () => {
     [
       "whose logger copes with any value",
       testOf(idle, () => (async () => JSON.stringify(1n))().catch(idle)),
+    ],
+    [
+      "that awaits a false, at once or later",
+      asking(async (ask) => {
+        const later = ask();
+        assert(!(await ask()));
+        await sleep(100);
+        assert(!(await later));
+      }),
     ],
     ["that only reads", calling((server) => server.read())],
     ["that only reads what may be old", calling((server) => server.stale())],
@@ -188,6 +205,7 @@ describe("a run fails", () => {
       },
       /charges.create is not a function/,
     ],
+    ["if an assertion gets a promise", asking((ask) => assert(ask())), /nobody awaits the call/],
     ["if an operation returns its work", testOf(idle, () => idle), /returns a function/],
     [
       "if every call is refused",
