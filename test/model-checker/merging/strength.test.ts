@@ -117,7 +117,7 @@ describe("the cost of a confirmation", () => {
       return { next: { ...counts, [name]: 1 }, sent: toAll(others, { [name]: 1 }) };
     },
     always: {
-      "n counts": { over: "all", holds: (all: object) => Object.keys(all).length === 4 },
+      "n counts": { over: "all", holds: (all: object) => Object.values(all).length === 4 },
     },
     symmetry: [names],
   } as unknown as AnyProtocol;
