@@ -460,7 +460,7 @@ describe("journals that contradict one another, each of them sound", () => {
     });
     const name = "n1-000001-0001.jsonl";
     const forged = withLines(workload, name, (lines) =>
-      lines.map((line) => line.replace(/("kind":"propose","command":".*?)"/, '$1-forged"')),
+      lines.map((line) => line.replace(/("kind":"propose","command":"[^"\\]*)"/, '$1-forged"')),
     );
     // It is read first, so the audit notices at n2.
     const fault = await violationOf(await continued(forged, "n1", []), name);
