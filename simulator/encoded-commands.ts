@@ -22,11 +22,14 @@ export type Encoder = (command: unknown) => string | TwoShapes;
 /** No smaller form of a new kind of command fits the old schema, so the search needs an end. */
 const MAX_OLD_CALLS = 64;
 
-/** What is no machine stays, to be refused later. */
+/** The machine as a server runs it. What is no machine stays, to be refused later. */
+export function textFormOf<S, R>(given: unknown): TextMachine<S, R> {
+  if (isEncoding(given)) return textMachineOf<S, R>(given);
+  return { machine: withDefaultSnapshot(given as StateMachine<S, R>), codec: null };
+}
+
 function simulatedFormOf<S, R>(given: unknown): TextMachine<S, R> {
-  const { machine, codec } = isEncoding(given)
-    ? textMachineOf<S, R>(given)
-    : { machine: withDefaultSnapshot(given as StateMachine<S, R>), codec: null };
+  const { machine, codec } = textFormOf<S, R>(given);
   return { machine: isStoredMachine(given) ? (inMemory(given) as typeof machine) : machine, codec };
 }
 

@@ -4,10 +4,11 @@ import type { ServerId } from "../../kernel/index.ts";
 import { unlessThrows } from "../../shell/interfaces/error-message.ts";
 import type { TextMachine } from "../../state-machine/command-codec.ts";
 import type { Finding } from "../agreement.ts";
+import { textFormOf } from "../encoded-commands.ts";
 import type { Deployment } from "../plan.ts";
 import { checkUpgrade } from "../upgrade-check.ts";
 import type { Recorder } from "./recorder.ts";
-import { machineOf, overText, type Release } from "./release.ts";
+import { machineOf, type Release } from "./release.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { Servers } from "./servers.ts";
 import { sleep } from "./timers.ts";
@@ -62,7 +63,7 @@ export class Rollout {
   compareMachines(): Finding | null {
     if (this.#old.machine === this.#new.machine) return null;
     const [old, next] = [this.#old, this.#new].map(({ machine }) =>
-      overText(machineOf(machine, "n1")),
+      textFormOf(machineOf(machine, "n1")),
     ) as [TextMachine<unknown, unknown>, TextMachine<unknown, unknown>];
     const texts = this.#proposed.flatMap(({ command, release }) => {
       const { codec, machine } = release === this.#old ? old : next;

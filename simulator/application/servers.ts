@@ -7,6 +7,7 @@ import type { Logger } from "../../shell/interfaces/log.ts";
 import { OutcomeUnknown } from "../../shell/interfaces/server.ts";
 import { copyOfResponse } from "../../shell/outcomes/response-copy.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
+import { textFormOf } from "../encoded-commands.ts";
 import { callText } from "./answers.ts";
 import { Calls, currentContext } from "./calls.ts";
 import type { Holder } from "./equal-states.ts";
@@ -14,7 +15,7 @@ import { SimulatedNetwork } from "./network.ts";
 import type { ApplicationPlan, Settings } from "./plan.ts";
 import { type AnyServer, type Life, ProgramServer } from "./program-server.ts";
 import type { Recorder } from "./recorder.ts";
-import { machineOf, overText, type Release } from "./release.ts";
+import { machineOf, type Release } from "./release.ts";
 import type { Process, Scheduler, Step } from "./scheduler.ts";
 import { invoke, type Path, stub } from "./stub.ts";
 import { sleep } from "./timers.ts";
@@ -154,7 +155,7 @@ export class Servers {
   get holders(): readonly Holder[] {
     const running = this.#running.filter((it) => it.status().role !== "stopped");
     return running.map((server) => {
-      const { machine } = overText((this.#slot(server.id).life as Running).machine);
+      const { machine } = textFormOf((this.#slot(server.id).life as Running).machine);
       const partsOf = this.#digest || ((state: unknown) => snapshotParts(machine, state));
       return { server, textOf: (state) => [...partsOf(state)].join("") };
     });
