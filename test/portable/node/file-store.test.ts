@@ -43,20 +43,47 @@ it("texts come back whole, also across the chunks in which the file is read", as
 const head = encode({ head: "één" }, 100);
 const last = encode({ write: "twéé >".repeat(4) }, 100, head.checksum);
 
-async function withTwoRecords() {
-  const { store, file } = await opened();
+/** By default the mark is as a crash during the second write leaves it. */
+async function withTwoRecords({ hasEnded = false } = {}) {
+  const { store, file, folder } = await opened();
   await store.replace(head.texts);
+  const mark = fs.readFileSync(join(folder, "mark"));
   await store.append(last.texts);
+  if (!hasEnded) fs.writeFileSync(join(folder, "mark"), mark);
   const bytes = fs.readFileSync(file);
   const loadedFrom = (contents: Buffer) => {
     fs.writeFileSync(file, contents);
     return store.load();
   };
-  return { bytes, loadedFrom };
+  return { bytes, loadedFrom, store, folder };
 }
 
+it("a log that has lost a part of a write that had ended is refused", async () => {
+  const { bytes, loadedFrom, store, folder } = await withTwoRecords({ hasEnded: true });
+  for (let end = 0; end < bytes.length - 1; end++) {
+    await expect(loadedFrom(bytes.subarray(0, end))).rejects.toThrow("is damaged");
+    await expect(loadedFrom(Buffer.from(bytes).fill(0, end))).rejects.toThrow("is damaged");
+  }
+  fs.rmSync(join(folder, "log"));
+  await expect(store.load()).rejects.toThrow("is damaged");
+});
+
+it("a mark that is damaged, missing or of another log refuses no whole log", async () => {
+  const { bytes, loadedFrom, folder } = await withTwoRecords({ hasEnded: true });
+  const other = encode({ head: "twee" }, 100).texts;
+  expect(await loadedFrom(Buffer.from(`${other.join("\t")}\n`))).toEqual(other);
+  const mark = fs.readFileSync(join(folder, "mark"));
+  for (const at of mark.keys()) {
+    fs.writeFileSync(join(folder, "mark"), Buffer.from(mark).fill("9", at, at + 1));
+    expect(await loadedFrom(bytes)).toEqual([...head.texts, ...last.texts]);
+  }
+  fs.rmSync(join(folder, "mark"));
+  expect(await loadedFrom(bytes)).toEqual([...head.texts, ...last.texts]);
+});
+
 it("all of an append that is torn at any byte is dropped, but never the first write", async () => {
-  const { bytes, loadedFrom } = await withTwoRecords();
+  const { bytes, loadedFrom, folder } = await withTwoRecords();
+  fs.rmSync(join(folder, "mark"));
   for (let end = 0; end < bytes.length; end++) {
     // The server refuses an empty text, but would take no text at all for a first start.
     const wanted = end > bytes.indexOf("\n") ? head.texts : [""];
