@@ -49,3 +49,6 @@ export function messageOf(error: unknown): string {
 
 /** The start of the alarm for a snapshot that was refused or has thrown. */
 export const KEEPS_LOG = "this server can take no snapshot, and must keep its whole log";
+/** The starts of the alarms for a founder that waits, and for a letter with a wrong stamp. */
+export const FIRST_START = "the first start needs all founders";
+export const WRONG_STORE = "a server is refused";

@@ -23,7 +23,8 @@ export interface ServerOptions<S, R, M = StateMachine<S, R>> {
   readonly cluster: string;
   /**
    * Allows an empty store, so give it only at the very first start. It lists the founding voters,
-   * the same on each of them. For a server that you will add later, it is `[]`.
+   * the same on each of them, and that start waits for them all. For a server that you will add
+   * later, it is `[]`.
    */
   readonly create?: readonly string[] | undefined;
   readonly machine: M;
@@ -40,8 +41,8 @@ export interface ServerOptions<S, R, M = StateMachine<S, R>> {
    */
   readonly onLeader?: OnLeader | undefined;
   /**
-   * Called with each text that appears in `status().alarms`. Without it, the server writes one
-   * alarm to the console: that it can take no snapshot, so that its log grows in memory.
+   * Called with each text that appears in `status().alarms`. Without it, the server writes only
+   * these to the console: that it waits for a founder, refuses a server, or can take no snapshot.
    */
   readonly onAlarm?: ((alarm: string) => void) | undefined;
   /** In milliseconds. By default, 400 and a fifth of `electionTimeout`. */

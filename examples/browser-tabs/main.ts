@@ -31,8 +31,9 @@ function the<K extends keyof HTMLElementTagNameMap>(tag: K): HTMLElementTagNameM
 }
 
 function show(server: Notes): void {
-  const { id, role, leaderId, trouble } = server.status();
-  const leader = leaderId ? `The leader is ${leaderId}.` : "There is no leader: it takes two tabs.";
+  const { id, role, term, leaderId, trouble } = server.status();
+  const needed = term === 0 ? "the first start takes three tabs" : "it takes two tabs";
+  const leader = leaderId ? `The leader is ${leaderId}.` : `There is no leader: ${needed}.`;
   const status = trouble ?? `This tab is ${id}. ${leader}`;
   if (the("strong").textContent !== status) the("strong").textContent = status;
   document.title = `${id}: ${role}`;

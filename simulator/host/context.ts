@@ -7,6 +7,7 @@ import type {
   HostUnderTest,
   HostWithOutcomes,
   StrictHostEnvironment,
+  TextLink,
 } from "./environment.ts";
 import type { PlannedKind } from "./faults.ts";
 import type { Jobs } from "./jobs.ts";
@@ -15,7 +16,8 @@ import type { Report } from "./rules.ts";
 type PlainHost = HostUnderTest | HostWithOutcomes;
 /** A plain host may use the names of `HostOperations` for methods of other types. */
 export type RunningHost = PlainHost | (PlainHost & HostOperations);
-export type Start = (environment: StrictHostEnvironment) => RunningHost | Promise<RunningHost>;
+export type Environment = StrictHostEnvironment & TextLink;
+export type Start = (environment: Environment) => RunningHost | Promise<RunningHost>;
 
 /** What all runs of a simulation share. */
 export interface Subject {
@@ -39,6 +41,7 @@ export interface HostContext extends Subject {
     snapshot: string | undefined,
     done?: (hasArrived: boolean) => void,
   ) => void;
+  readonly transmitText: (from: string, to: string, text: string) => void;
 }
 
 export function commandsIn(entries: readonly Entry[]): readonly string[] {

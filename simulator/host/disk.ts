@@ -106,6 +106,15 @@ export class SimulatedDisk {
     return disk;
   }
 
+  /** The disk that `kill -9` would leave, with only this `share` of its longest file. */
+  cutShort(share: number): SimulatedDisk {
+    const disk = this.copy();
+    for (const [name, text] of this.#pageCache()) disk.#files.set(name, text);
+    const [longest] = [...disk.#files].sort((a, b) => b[1].length - a[1].length);
+    if (longest) disk.#files.set(longest[0], longest[1].slice(0, share * longest[1].length));
+    return disk;
+  }
+
   /** A crash loses the writes that are not durable, but for those that the page cache keeps. */
   crash(keepsCache: boolean): void {
     this.#unsynced = keepsCache ? this.#pageCache() : new Map();

@@ -88,9 +88,17 @@ export interface StrictHostEnvironment extends SimulatedHostEnvironment {
   stop(reason: unknown): void;
 }
 
+/** For a host whose servers tell each other more than the kernel's messages. */
+export interface TextLink {
+  /** Brings `text` to `receiveText` of the server `to`, with the same faults as `send`. */
+  sendText(to: ServerId, text: string): void;
+}
+
 /** A running host. Its state machine is the list of the commands that it has applied. */
 export interface HostUnderTest {
   receive(message: Message, snapshot?: string): void;
+  /** Takes a text of `sendText`. */
+  receiveText?(text: string): void;
   /** Calls `acknowledge` if the command has succeeded. If it is `async`, it may reject. */
   propose(command: string, acknowledge: () => void): void;
   /** A linearizable read. It must be answered if the kernel releases it. */

@@ -22,9 +22,12 @@ export const hostFaultKinds = {
   "large-command": "a command has 300 KB in UTF-8",
 } as const;
 
+/** An operator's slips with disks. The proof assumes that there are none, so `strict` has none. */
+export const SLIPS = ["wiped-disk", "swapped-disk", "cut-file"] as const;
+
 export type HostFaultKind = keyof typeof hostFaultKinds;
 /** `hung-leader` is a `hung-write` that lasts so long that another server must take over. */
-export type PlannedKind = HostFaultKind | "hung-leader";
+export type PlannedKind = HostFaultKind | (typeof SLIPS)[number] | "hung-leader";
 export type HostFault = Fault<PlannedKind>;
 export type HostPlan = Plan<PlannedKind>;
 
@@ -41,7 +44,7 @@ export const COMMON_FAULTS = [
 ] as const satisfies readonly FaultKind[];
 
 /** The others, each with the most milliseconds that it lasts. */
-const DRAWN: readonly (readonly [HostFaultKind, number])[] = [
+const DRAWN: readonly (readonly [PlannedKind, number])[] = [
   ["non-ascii", LONGEST_FAULT],
   ["member-change", LONGEST_FAULT],
   ["new-server", LONGEST_FAULT],
@@ -50,6 +53,7 @@ const DRAWN: readonly (readonly [HostFaultKind, number])[] = [
   ["write-error", 300],
   ["hung-write", 2 * LONGEST_FAULT],
   ["slow-snapshot", 2 * LONGEST_FAULT],
+  ...SLIPS.map((kind) => [kind, 2 * LONGEST_FAULT] as const),
 ];
 /** The share of the runs that have one such kind. */
 const SHARE = 0.35;

@@ -1,8 +1,9 @@
 /** Begins and ends the faults of a run, and makes the requests that belong to them. */
 import { noConfiguration } from "../../kernel/index.ts";
 import type { HostContext } from "./context.ts";
-import type { HostFault } from "./faults.ts";
+import { type HostFault, SLIPS } from "./faults.ts";
 import { changingRole, committedMembers, joining, type NextMembers } from "./members.ts";
+import { Operator } from "./operator.ts";
 import { HostServer } from "./server.ts";
 
 /** How often a request is made during a fault. */
@@ -23,10 +24,12 @@ export interface Cluster {
 export class Nemesis {
   readonly #context: HostContext;
   readonly #cluster: Cluster;
+  readonly #operator: Operator;
 
   constructor(context: HostContext, cluster: Cluster) {
     this.#context = context;
     this.#cluster = cluster;
+    this.#operator = new Operator(context, cluster.servers);
   }
 
   begin(fault: HostFault): void {
@@ -35,6 +38,7 @@ export class Nemesis {
     const { kind, lasts } = fault;
     if (!this.#isPossible(fault)) return;
     const server = this.#targetOf(fault);
+    if (SLIPS.some((it) => it === kind)) return this.#operator.slip(fault, server);
     const active = { fault, server: server.id };
     injector.begin(active);
     count(kind);

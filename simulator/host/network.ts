@@ -27,7 +27,7 @@ export class Network {
   readonly transmit: HostContext["transmit"] = (message, snapshot, done) => {
     const { events } = this.#context;
     const delay = message.kind === "install-snapshot-request" ? this.#beginTransfer(message) : 0;
-    const arrivals = this.#arrivals(message);
+    const arrivals = this.arrivals(message);
     if (arrivals.length === 0 && done) events.after(delay + TIME_TO_FAIL, () => done(false));
     for (const [copy, time] of arrivals.entries()) {
       events.after(delay + time, () => {
@@ -37,7 +37,8 @@ export class Network {
     }
   };
 
-  #arrivals({ from, to }: Message): readonly number[] {
+  /** The delay of each copy that arrives. */
+  arrivals({ from, to }: Pick<Message, "from" | "to">): readonly number[] {
     const { injector } = this.#context;
     const distant = injector.find("distant-follower")?.server;
     if (distant === undefined) return injector.arrivals(from, to);

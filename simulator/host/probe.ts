@@ -53,6 +53,7 @@ export function* probe(
     }),
     send: ignore,
     sendSnapshot: ignore,
+    sendText: ignore,
     stop: (reason) => process.stop(reason),
     after: process.after,
     now: () => context.events.now + events.now,

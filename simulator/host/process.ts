@@ -2,9 +2,9 @@
 import type { Effect, Event, PersistEffect } from "../../kernel/index.ts";
 import type { Finding } from "../agreement.ts";
 import type { EventQueue } from "../event-queue.ts";
-import { commandsIn, type HostContext, type RunningHost } from "./context.ts";
+import { commandsIn, type Environment, type HostContext, type RunningHost } from "./context.ts";
 import type { SimulatedDisk } from "./disk.ts";
-import type { HostEnvironment, StrictHostEnvironment } from "./environment.ts";
+import type { HostEnvironment } from "./environment.ts";
 import { isPortError } from "./port-errors.ts";
 
 /** More running timers than this multiply: virtual time would all but stop. */
@@ -33,6 +33,8 @@ export class HostProcess {
   /** The host has stopped itself, and waits for its restart. */
   isStopped = false;
   onStop = (): void => {};
+  /** Whether the host may stop without a fault of its I/O, because its disk is a wrong one. */
+  refuses = (): boolean => false;
   /** So many commands of its state machine are from an earlier run. */
   kept = 0;
   /** Set once the state machine was ahead of the kernel: a fault, unless it skips what it has. */
@@ -77,7 +79,7 @@ export class HostProcess {
     return this.#hasAll && this.#unreported === null && this.#disk.isIdle;
   }
 
-  start(environment: StrictHostEnvironment): void {
+  start(environment: Environment): void {
     const started = (host: RunningHost): void => {
       if (typeof host?.commands !== "function") throw new TypeError("its start returned no host");
       this.#host = host;
@@ -109,7 +111,7 @@ export class HostProcess {
   /** A host that stops without a cause would hide its own mistakes behind restarts. */
   stop(reason: unknown, hasOtherCause = false): void {
     if (this.isStopped) return;
-    if (!hasOtherCause && !isPortError(reason)) return this.#fail(reason);
+    if (!hasOtherCause && !isPortError(reason) && !this.refuses()) return this.#fail(reason);
     this.isStopped = true;
     this.onStop();
   }
@@ -188,6 +190,7 @@ export class HostProcess {
       else this.#context.trace(`uncaught: ${String(error)}`);
       return;
     }
+    if (this.#host === null && this.refuses()) return this.stop(error, true);
     const { message = String(error), stack = "" } = Object(error) as Partial<Error>;
     const frames = stack.split("\n").filter((line) => /^\s+at /.test(line));
     const details = [...this.hints(), ...frames.slice(0, 3).map((line) => line.trim())];

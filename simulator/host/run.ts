@@ -60,6 +60,11 @@ export class HostRun {
       },
       trace: (text) => this.#lines.push({ at: events.now, text: shortened(text) }),
       transmit: (message, snapshot, done) => network.transmit(message, snapshot, done),
+      transmitText: (from, to, text) => {
+        const deliver = (): void =>
+          this.#servers.find(({ id }) => id === to)?.call((host) => host.receiveText?.(text));
+        for (const time of network.arrivals({ from, to })) events.after(time, deliver);
+      },
     };
     const network = new Network(this.#context, (message, snapshot) => {
       const receiver = this.#servers.find(({ id }) => id === message.to);

@@ -10,9 +10,9 @@ import {
   type State,
   step,
 } from "../../kernel/index.ts";
-import { commandsIn, type HostContext, type RunningHost } from "./context.ts";
+import { commandsIn, type Environment, type HostContext, type RunningHost } from "./context.ts";
 import { type DiskContext, SimulatedDisk, WRITE_FAILURES, type WriteFailure } from "./disk.ts";
-import type { HostOperations, StrictHostEnvironment } from "./environment.ts";
+import type { HostOperations } from "./environment.ts";
 import type { Stepped } from "./jobs.ts";
 import { isSuccess, type Told } from "./outcomes.ts";
 import { portError } from "./port-errors.ts";
@@ -38,6 +38,12 @@ interface Life {
   hangsUntil: number | null;
 }
 
+/** A disk, with what the kernel has asked to be on it. */
+export interface Volume {
+  readonly disk: SimulatedDisk;
+  readonly obligations: Obligations | null;
+}
+
 export class HostServer {
   readonly id: string;
   /** After a crash they bind the disk until the next `recover`. */
@@ -48,19 +54,38 @@ export class HostServer {
   isSteady = false;
   /** When its kernel first got an election timeout. */
   firstTimeout = Number.POSITIVE_INFINITY;
+  /** Whether its kernel has ever left term 0. */
+  hasHadTerm = false;
+  /** A server whose disk may be a wrong one may refuse it. */
+  suspicion: "none" | "may-refuse" | "has-refused" = "none";
   #life: Life | null = null;
   /** The state that the kernel returned last. */
   #state: State | null = null;
   /** The probes to run, and the checks that need to know what they find, in order. */
   readonly #postponed: (Stepped | (() => void))[] = [];
   readonly #context: HostContext;
-  readonly #disk = new SimulatedDisk();
+  #disk = new SimulatedDisk();
   /** Changes at each start and crash. */
   #run = 0;
 
   constructor(id: string, context: HostContext) {
     this.id = id;
     this.#context = context;
+  }
+
+  get volume(): Volume {
+    return { disk: this.#disk, obligations: this.obligations };
+  }
+
+  /** Only while the server is down. */
+  set volume({ disk, obligations }: Volume) {
+    this.#disk = disk;
+    this.obligations = obligations;
+  }
+
+  /** The last entry that its kernel has given to the state machine since its start. */
+  get applied(): number {
+    return this.#life?.process.applied ?? 0;
   }
 
   get isUp(): boolean {
@@ -113,6 +138,12 @@ export class HostServer {
       hangsUntil: null,
     };
     process.onStop = () => this.#restartSoon(process);
+    process.refuses = () => {
+      if (this.suspicion === "none") return false;
+      context.count("disks refused");
+      this.suspicion = "has-refused";
+      return true;
+    };
     process.start(this.#environment(this.#life));
   }
 
@@ -282,7 +313,7 @@ export class HostServer {
     this.#context.transmit(message, snapshot, done);
   };
 
-  #environment(life: Life): StrictHostEnvironment {
+  #environment(life: Life): Environment {
     const { id } = this;
     const { bootstrap, events, injector, report } = this.#context;
     const { process } = life;
@@ -313,6 +344,11 @@ export class HostServer {
       send: (message, snapshot) => this.#send(message, snapshot),
       sendSnapshot: (message, snapshot, done) =>
         this.#send(message, snapshot, (hasArrived) => process.after(1, () => done(hasArrived))),
+      sendText: (to, text) => {
+        const error = portError(this.#context, id, "send");
+        if (error !== null) throw error;
+        this.#context.transmitText(id, to, text);
+      },
       stop: (reason) => process.stop(reason, life.hangsUntil !== null),
       after: process.after,
       now: () => events.now,
@@ -328,6 +364,7 @@ export class HostServer {
       trace(`${this.id} leads term ${term}`);
     }
     this.leadsTerm = term;
+    this.hasHadTerm ||= state.currentTerm > 0;
     this.#state = state;
     reads.observe(state, effects);
     for (const effect of effects) {

@@ -8,8 +8,8 @@ import { planOf } from "../plan.ts";
 import type { Run } from "../result.ts";
 import { shrink, sizeOf } from "../shrink.ts";
 import type { RunningHost, Start, Subject } from "./context.ts";
-import type { StrictHostEnvironment } from "./environment.ts";
-import { ALL_FAULTS, COMMON_FAULTS, type HostPlan, type PlannedKind } from "./faults.ts";
+import type { StrictHostEnvironment, TextLink } from "./environment.ts";
+import { ALL_FAULTS, COMMON_FAULTS, type HostPlan, type PlannedKind, SLIPS } from "./faults.ts";
 import { Jobs, type Stepped } from "./jobs.ts";
 import { type HostPlanSettings, loneFault, plansOf } from "./plans.ts";
 import { HostRun } from "./run.ts";
@@ -17,6 +17,7 @@ import { stretched } from "./stretch.ts";
 
 /** They add no duty to those that every host has. */
 const DEFAULT_FAULTS = [...COMMON_FAULTS, "non-ascii"];
+const KNOWN_FAULTS = [...ALL_FAULTS, ...SLIPS];
 const OPTIONS = { seed: true, runs: true, servers: true, length: true, faults: true, replay: true };
 /** The faults that are calls of the host's own methods. */
 const METHODS = {
@@ -35,7 +36,10 @@ export interface SimulateHostOptions extends Omit<ClusterOptions, "clients"> {
   readonly shrink?: boolean;
   /** Injects all `hostFaultKinds`, unless `faults` names some, and checks Requests End: false. */
   readonly strict?: boolean;
-  /** Names of `hostFaultKinds`. Without `strict`, the default is those up to `member-change`. */
+  /**
+   * Names of `hostFaultKinds`. Without `strict`, the default is those up to `member-change`. For a
+   * host that recognizes its disk, add `wiped-disk`, `swapped-disk` and `cut-file`.
+   */
   readonly faults?: NonNullable<ClusterOptions["faults"]>;
 }
 
@@ -49,7 +53,7 @@ export interface HostSimulation {
 
 /** Runs clusters of a host with promises. Rejects where the other form throws `SimulationError`. */
 export function simulateHost(
-  start: (environment: StrictHostEnvironment) => Promise<RunningHost>,
+  start: (environment: StrictHostEnvironment & TextLink) => Promise<RunningHost>,
   options?: SimulateHostOptions,
 ): Promise<HostSimulation>;
 /**
@@ -58,7 +62,7 @@ export function simulateHost(
  * out to use promises, they run only if you await the result.
  */
 export function simulateHost(
-  start: (environment: StrictHostEnvironment) => RunningHost,
+  start: (environment: StrictHostEnvironment & TextLink) => RunningHost,
   options?: SimulateHostOptions,
 ): HostSimulation;
 export function simulateHost(
@@ -99,9 +103,9 @@ function taskOf(start: Start, options: SimulateHostOptions): Task {
   assertInteger("seed", seed, 0);
   assertInteger("runs", runs, 1);
   if (typeof strict !== "boolean") throw new RangeError("strict: expected true or false");
-  if (Array.isArray(faults)) assertSupported(faults, ALL_FAULTS);
-  const settings = { ...settingsOf({ ...options, faults }, ALL_FAULTS), faults, seed, runs };
-  const planned: readonly PlannedKind[] = [...ALL_FAULTS, "hung-leader"];
+  if (Array.isArray(faults)) assertSupported(faults, KNOWN_FAULTS);
+  const settings = { ...settingsOf({ ...options, faults }, KNOWN_FAULTS), faults, seed, runs };
+  const planned: readonly PlannedKind[] = [...KNOWN_FAULTS, "hung-leader"];
   const replayed = replay === undefined ? null : planOf(replay, planned);
   assertSupported(replayed?.faults.map(({ kind }) => kind) ?? [], planned);
   return {
@@ -233,5 +237,5 @@ function* shrunk(task: Task, { plan, finding }: Failure): Stepped<HostPlan> {
 function assertSupported(faults: readonly string[], supported: readonly string[]): void {
   const other = faults.find((kind) => !supported.includes(kind));
   if (other === undefined) return;
-  throw new RangeError(`faults: simulateHost has no ${other}; it has ${ALL_FAULTS.join(", ")}`);
+  throw new RangeError(`faults: simulateHost has no ${other}; it has ${KNOWN_FAULTS.join(", ")}`);
 }

@@ -34,7 +34,9 @@ it.each<[Kind, Kind]>([
   ["this tree", "the latest release"],
 ])("%s leads %s, sends it a snapshot and entries, and hands it its files", async (one, other) => {
   const start = await starter();
-  const servers = [await start(one, "a", THREE), await start(one, "b", THREE)];
+  const founders = await Promise.all(THREE.map((id) => start("the latest release", id, THREE)));
+  await Promise.all(founders.map((it) => it.stop()));
+  const servers = [await start(one, "a"), await start(one, "b")];
   onTestFinished(async () => void (await Promise.all(servers.map((it) => it.stop()))));
   const acknowledged: string[] = [];
 
@@ -65,7 +67,7 @@ it.each<[Kind, Kind]>([
 
   await write("before");
   await until(() => servers.every((it) => it.status().snapshotIndex > 0));
-  servers.push(await start(other, "c", THREE));
+  servers.push(await start(other, "c"));
   await expectAgreement();
   await write("mixed");
   await expectAgreement();

@@ -27,6 +27,8 @@ export class Cluster<S, R> {
   travelMs = (_from: string, _to: string, _text: string): number | null => 1;
   /** Whether `send` returns a promise of the arrival. */
   tellsArrival = false;
+  /** That of another release may take its place. */
+  startServer = startServer;
   readonly #options: Omit<Partial<ServerOptions<S, R>>, "machine"> & {
     machine: TextMachineOptions<S, R>;
   };
@@ -84,7 +86,7 @@ export class Cluster<S, R> {
     const write = (texts: () => readonly string[]) =>
       this.sleep(this.writeMs(id)).then(() => this.stores.set(id, texts()));
     const { after, random } = this;
-    const starting = startServer({
+    const starting = this.startServer({
       id,
       cluster: "test",
       store: {
@@ -108,10 +110,21 @@ export class Cluster<S, R> {
     return this.at(id);
   }
 
-  /** Creates these of the founding `voters`, and returns their leader. */
+  /** Founds a cluster of `voters`. Only `ids` go on to the first election. Returns their leader. */
   async found(ids = THREE, voters = ids): Promise<RunningServer<S, R>> {
-    for (const id of ids) await this.start(id, { create: voters });
+    await this.greet(ids, voters);
     return this.leader();
+  }
+
+  /** The same, but it returns before that election. */
+  async greet(ids = THREE, voters = ids): Promise<void> {
+    const absent = voters.filter((id) => !ids.includes(id));
+    for (const id of [...ids, ...absent]) await this.start(id, { create: voters });
+    if (absent.length > 0) await this.run(200);
+    for (const id of absent) {
+      await this.wait(this.at(id).stop());
+      this.servers.delete(id);
+    }
   }
 
   async restart(

@@ -1,12 +1,33 @@
 import { expect, it } from "vitest";
-import { hostFaultKinds, simulateHost } from "../../simulator/index.ts";
+import { hostFaultKinds } from "../../simulator/index.ts";
+import { importWith } from "../host/sources.ts";
 import { SEED } from "../tools/seed.ts";
-import { startPortable } from "./kit.ts";
+import * as kit from "./kit.ts";
 
 it("the portable server passes 2,000 runs of `simulateHost` with every fault on", async () => {
-  const { counts } = await simulateHost(startPortable, { seed: SEED, runs: 2000, strict: true });
+  const { counts, refusals } = await kit.simulateHealthy(SEED, 2000);
   const wanted = ["changes of members", "leadership transfers", "stops", "slow transfers"];
   expect(Object.keys(counts)).toEqual(
     expect.arrayContaining([...Object.keys(hostFaultKinds), ...wanted]),
   );
+  expect(refusals).toEqual([]);
+});
+
+it("it loses nothing in 1,000 runs that also wipe, swap and cut its stores", async () => {
+  const { counts } = await kit.simulateSlips(SEED, 1000);
+  expect(Object.keys(counts)).toEqual(expect.arrayContaining([...kit.SLIPS, "disks refused"]));
+});
+
+it.each([
+  ["portable/roster.ts", "one !== other;", "false;"],
+  ["portable/node/mark.ts", "texts.length >= mark.count", "true"],
+  ["portable/stored-log.ts", "head.id !== id ||", ""],
+])("those runs fail without the guard of %s", async (file, find, replace) => {
+  const sources = "{portable/*,portable/node/mark,test/portable/kit}.ts";
+  const edited = await importWith<typeof kit>(sources, "test/portable/kit.ts", {
+    file,
+    find,
+    replace,
+  });
+  await expect(edited.simulateSlips(1, 300)).rejects.toHaveProperty("report");
 });

@@ -7,14 +7,15 @@ import { Cluster, list, THREE } from "./cluster.ts";
 describe("ready", () => {
   it("waits for a majority without a limit, and an alarm says so after five seconds", async () => {
     const cluster = new Cluster(list);
-    const a = await cluster.start("a", { create: THREE });
+    await cluster.greet(["a"], THREE);
+    const a = cluster.at("a");
     let isReady = false;
     const ready = a.ready().then(() => (isReady = true));
     await cluster.run(4900);
     expect(a.status().alarms).toEqual([]);
     await cluster.run(70_000);
     expect([isReady, a.status().alarms]).toEqual([false, [expect.stringContaining("a majority")]]);
-    await cluster.start("b", { create: THREE });
+    await cluster.start("b");
     await cluster.wait(ready);
     expect(a.status()).toMatchObject({ leaderId: expect.any(String), alarms: [] });
   });
@@ -74,7 +75,7 @@ describe("ready", () => {
     const { timers } = cluster;
     aborted.abort("enough");
     expect([await first, cluster.timers]).toEqual(["enough", timers - 1]);
-    await cluster.start("b", { create: THREE });
+    for (const id of ["b", "c"]) await cluster.start(id, { create: THREE });
     await cluster.wait(second);
     expect(getEventListeners(kept.signal, "abort")).toEqual([]);
     await expect(a.ready({ signal: aborted.signal })).rejects.toBe("enough");

@@ -25,6 +25,7 @@ it.each<[string, object]>([
 ])("a message is refused if %s", async (why, options) => {
   const cluster = new Cluster(list);
   await cluster.found(["a", "b"], THREE);
+  cluster.stores.delete("c");
   const stranger = await cluster.start("c", { create: THREE, ...options });
   await cluster.run(1000);
   expect(stranger.status()).toMatchObject({ term: 0, alarms: [`a message was refused: ${why}`] });

@@ -1,6 +1,5 @@
 /** What a program needs in order to create groups, to balance their leaders and to move them. */
 import { expect, it } from "vitest";
-import { read } from "../tools/all-pages.ts";
 import { Cluster, list, THREE } from "./cluster.ts";
 
 /** A cluster that `a` leads. */
@@ -106,7 +105,7 @@ it("a leader that steps down as a member is not removed", async () => {
   expect(removed()).toEqual([]);
 });
 
-it("a removed name that returns empty gives two leaders, so the manual demands a new one", async () => {
+it("a removed name that returns empty gives no second leader", async () => {
   const leadersWith = async (name: string) => {
     const { cluster, change, having } = await founded();
     await cluster.wait(cluster.at("b").stop());
@@ -122,7 +121,5 @@ it("a removed name that returns empty gives two leaders, so the manual demands a
     return having((it) => it.role === "leader");
   };
   expect(await leadersWith("c.2")).toEqual(["a"]);
-  expect(await leadersWith("c")).toEqual(["a", "b"]);
-  for (const page of ["docs/portable.md", "docs/members.md"])
-    expect(read(page)).toMatch(/never use a (removed )?name again/i);
+  expect(await leadersWith("c")).toEqual(["a"]);
 });

@@ -5,10 +5,12 @@ import { recover, step } from "../../kernel/index.ts";
 import { OutcomeUnknown } from "../../portable/index.ts";
 import { Cluster, list, THREE } from "./cluster.ts";
 
-/** A head with a snapshot, and later writes. Never make it anew: each release must open it. */
-const FORMAT_1 = readFileSync(new URL("format-1.txt", import.meta.url), "utf8")
-  .trimEnd()
-  .split("\n");
+/** A head with a snapshot, and later writes. Never make one anew: each release must open it. */
+const storeOfFormat = (version: number) =>
+  readFileSync(new URL(`format-${version}.txt`, import.meta.url), "utf8")
+    .trimEnd()
+    .split("\n");
+const FORMAT_1 = storeOfFormat(1);
 
 function clusterOn(texts: readonly string[]) {
   const cluster = new Cluster(list);
@@ -17,8 +19,18 @@ function clusterOn(texts: readonly string[]) {
 }
 
 it("a store of format 1 opens whole, and its members count more than `create`", async () => {
-  const server = await clusterOn(FORMAT_1).found(["a"], THREE);
+  const cluster = clusterOn(FORMAT_1);
+  await cluster.start("a", { create: THREE });
+  const server = await cluster.leader();
   expect(server.stale()).toEqual(["één", "😀", "\ud800", "line\u2028\n", "five"]);
+});
+
+it("a store of format 2 opens whole, and still knows the store of its learner", async () => {
+  const cluster = clusterOn(storeOfFormat(2));
+  await cluster.start("a");
+  expect((await cluster.leader()).stale()).toEqual(["één", "two", "three", "four"]);
+  const { failed } = await cluster.start("b", { create: [] });
+  expect((await cluster.wait(failed)).message).toContain("a knows b with another store");
 });
 
 it.each<[string, readonly string[], object]>([
@@ -26,8 +38,8 @@ it.each<[string, readonly string[], object]>([
   ["this is the store of a in test, not b in test", FORMAT_1, { id: "b" }],
   ["this is the store of a in test, not a in other", FORMAT_1, { cluster: "other" }],
   [
-    "text 1 in the store of a: it has the unknown format 2",
-    ["quorate2 anything"],
+    "text 1 in the store of a: it has the unknown format 3",
+    ["quorate3 anything"],
     { create: ["a"] },
   ],
   ["it is no string", [{ text: FORMAT_1[0] } as never], {}],
@@ -112,20 +124,17 @@ it.each(["at once", "by a promise"])(
   },
 );
 
-it.each(["an old copy", "an empty store"])(
-  "a server on %s stops if its leader knows better",
-  async (what) => {
-    const cluster = new Cluster(list);
-    const leader = await cluster.found();
-    const follower = cluster.follower();
-    const old = what === "an old copy" ? cluster.texts(follower.id) : [];
-    await cluster.load(leader, 100, 0.05);
-    await cluster.wait(follower.stop());
-    cluster.stores.set(follower.id, old);
-    const again = await cluster.start(follower.id, { create: THREE });
-    expect((await cluster.wait(again.failed)).message).toContain("or is an old copy");
-  },
-);
+it("a server on an old copy stops if its leader knows better", async () => {
+  const cluster = new Cluster(list);
+  const leader = await cluster.found();
+  const follower = cluster.follower();
+  const old = cluster.texts(follower.id);
+  await cluster.load(leader, 100, 0.05);
+  await cluster.wait(follower.stop());
+  cluster.stores.set(follower.id, old);
+  const again = await cluster.start(follower.id);
+  expect((await cluster.wait(again.failed)).message).toContain("or is an old copy");
+});
 
 it("a follower installs two snapshots that arrive during one write", async () => {
   const cluster = new Cluster(list, { snapshots: { every: 2 } });
@@ -168,7 +177,9 @@ it("a follower whose store blocks goes on while a browser holds back its timers"
     store: { load: () => [], append() {}, replace() {} },
     runtime: { step, recover, after, random: cluster.random, run: "b", now: () => cluster.now },
   });
-  await cluster.start("a", { create: THREE });
+  for (const id of ["a", "c"]) await cluster.start(id, { create: THREE });
+  await cluster.run(50);
+  await cluster.wait(cluster.at("c").stop());
   await cluster.until(() => hidden.status().appliedIndex > 0, 10_000);
   await cluster.load(await cluster.leader(), 2, 3);
   expect(await cluster.wait(hidden.read())).toHaveLength(6);

@@ -1,5 +1,5 @@
 /** `startNodeServer` on real files and sockets. */
-import { rmSync } from "node:fs";
+import { rmSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { startNodeServer } from "../../../portable/node/index.ts";
@@ -29,11 +29,14 @@ async function cluster() {
 it("three servers replicate, catch up by a snapshot, and free their ports and files", async () => {
   const { start } = await cluster();
   const first = [await start("a", { create: THREE }), await start("b", { create: THREE })];
+  const founder = await start("c", { create: THREE });
+  await founder.ready();
+  await founder.stop();
   const commands = Array.from({ length: 20 }, (_, at) => `${at}\n\t\ud800`.padEnd(30_000, "é"));
   for (const command of commands) await commit(first, command);
   await Promise.all(first.map((it) => it.stop()));
   await start("a");
-  const late = await start("c", { create: THREE });
+  const late = await start("c");
   await until(() => late.stale().length === commands.length);
   expect(late.stale()).toEqual(commands);
   expect(late.status().snapshotIndex).toBeGreaterThan(0);
@@ -51,5 +54,30 @@ it("a start that is refused, and a server that has failed, free the port and the
   rmSync(join(folder, "a/log"));
   await expect(server.propose("lost")).rejects.toThrow();
   expect((await server.failed).message).toContain("was deleted");
-  await expect(start("a")).rejects.toThrow("the store of a is empty");
+  await expect(start("a", { create: ["a"] })).rejects.toThrow("has lost writes");
+});
+
+it("a log that is cut short is refused, and both ways out of the message work", async () => {
+  const { start, folder } = await cluster();
+  const lone = await start("a", { create: ["a"], snapshots: {} });
+  for (const command of "123456") await commit([lone], command);
+  await lone.stop();
+  const log = join(folder, "a/log");
+  truncateSync(log, statSync(log).size - 10);
+  await expect(start("a")).rejects.toThrow(/under a new name.*one server, delete `mark`/);
+  rmSync(join(folder, "a/mark"));
+  const again = await start("a");
+  await again.ready();
+  expect(again.stale().join("")).toBe("12345");
+
+  const second = await start("b", { create: [] });
+  await again.changeMembers({ voters: ["a"], learners: ["b"] });
+  await second.ready();
+  await second.stop();
+  truncateSync(join(folder, "b/log"), statSync(join(folder, "b/log")).size - 10);
+  await expect(start("b")).rejects.toThrow("under a new name");
+  const third = await start("c", { create: [] });
+  await again.changeMembers({ voters: ["a"], learners: ["c"] });
+  await third.ready();
+  expect(third.stale().join("")).toBe("12345");
 });
