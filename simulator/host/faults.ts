@@ -65,7 +65,9 @@ export function withHostFaults(plan: Plan, kinds: readonly string[]): HostPlan {
   const drawn = DRAWN.flatMap(([kind, longest]) =>
     Array.from({ length: random() < SHARE ? 1 + below(2) : 0 }, (): HostFault => {
       const at = plan.orders[below(plan.orders.length)]?.at ?? 0;
-      return { kind, at, lasts: 20 + below(longest), pick: below(1000) };
+      const [lasts, pick] = [20 + below(longest), below(1000)];
+      // A third of the wipes hit the first start.
+      return { kind, at: kind === "wiped-disk" && pick % 3 === 0 ? pick % 17 : at, lasts, pick };
     }),
   );
   const faults = [...plan.faults, ...drawn.filter(({ kind }) => kinds.includes(kind))];

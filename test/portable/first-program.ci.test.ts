@@ -41,8 +41,8 @@ it("the first program creates its stores once, and revives no damaged or lost on
   expect(readFileSync(file, "utf8")).toBe(damaged);
 
   rmSync(join(cwd, "sum-a"), { recursive: true });
-  expect(run("--create")).toContain("Error: This cluster exists already");
   expect(run()).toContain("the store of a is empty");
+  expect(run("--create")).toMatch(/Start a on its old store.*exit 1$/s);
 });
 
 it("the server for three machines exits with 1 when its disk fails", async () => {

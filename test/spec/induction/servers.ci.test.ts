@@ -1,9 +1,11 @@
 /** In the simulator, both servers do only what the statement allows. */
+
 import { afterEach, expect, it, vi } from "vitest";
 import { type Message, recover, step } from "../../../kernel/index.ts";
 import { FRAME, FRAME_OVERHEAD } from "../../../shell/transport/frames.ts";
+import type { Environment } from "../../../simulator/host/context.ts";
 import { HostRun } from "../../../simulator/host/run.ts";
-import { type StrictHostEnvironment, simulateHost } from "../../../simulator/index.ts";
+import { simulateHost } from "../../../simulator/index.ts";
 import { allFaults, drawPlan } from "../../../simulator/plan.ts";
 import { runPlan } from "../../../simulator/run.ts";
 import { KernelWatch } from "../../../simulator/servers/kernel-watch.ts";
@@ -111,12 +113,12 @@ it("runs of the portable server are runs of the statement", async () => {
     runs.push([]);
     return run.call(this);
   });
-  const start = (env: StrictHostEnvironment) => {
+  const start = (env: Environment) => {
     // A probe is a start on a copy of a disk, outside the cluster.
     const calls = env.run === "probe" ? [] : runs.at(-1)!;
-    const send = (message: Message) => {
+    const send = (message: Message, rest?: string) => {
       calls.push((replay) => replay.sends(message));
-      env.send(message);
+      env.send(message, rest);
     };
     return startPortable({ ...env, ...recording(env, (call) => calls.push(call)), send });
   };

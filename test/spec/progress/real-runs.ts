@@ -2,6 +2,7 @@
  * Records what the real servers ask of their kernels in the simulator. Each run has random faults,
  * and then some seconds without any. In half of the runs the last fault kills the leader.
  */
+
 import {
   type Durable,
   type Event,
@@ -10,8 +11,9 @@ import {
   type State,
   step,
 } from "../../../kernel/index.ts";
+import type { Environment } from "../../../simulator/host/context.ts";
 import { ALL_FAULTS, COMMON_FAULTS, withHostFaults } from "../../../simulator/host/faults.ts";
-import { type StrictHostEnvironment, simulateHost } from "../../../simulator/index.ts";
+import { simulateHost } from "../../../simulator/index.ts";
 import { allFaults, drawPlan, type Plan, tokenOf } from "../../../simulator/plan.ts";
 import { runPlan } from "../../../simulator/run.ts";
 import type { KernelCode } from "../../../simulator/system-under-test.ts";
@@ -83,7 +85,7 @@ export function runOfFullServers(seed: number, killsLeader: boolean): RealRun {
 
 export async function runOfPortableServers(seed: number, killsLeader: boolean): Promise<RealRun> {
   const calls: Call[] = [];
-  const start = (env: StrictHostEnvironment) => {
+  const start = (env: Environment) => {
     // A probe is a start on a copy of a disk, outside the cluster.
     if (env.run === "probe") return startPortable(env);
     return startPortable({ ...env, ...recording(env, calls, env.now) });

@@ -1,6 +1,6 @@
 /** In the simulator, both servers do only what the statement allows, but for `DEPARTURES`. */
 import { afterEach, expect, it, vi } from "vitest";
-import type { StrictHostEnvironment } from "../../../simulator/index.ts";
+import type { Environment } from "../../../simulator/host/context.ts";
 import type { Plan } from "../../../simulator/plan.ts";
 import type { Process } from "../../../simulator/world/process.ts";
 import { keepsRulesOfReads } from "../../../spec/statement/system.ts";
@@ -110,7 +110,7 @@ it("runs of the portable server are runs of the statement", async () => {
   });
   // A probe is a start on a copy of a disk, outside the cluster.
   const probes = new WeakSet<object>();
-  const start = (env: StrictHostEnvironment) => {
+  const start = (env: Environment) => {
     const step: typeof env.step = (...args) => env.step(...args);
     if (env.run === "probe") probes.add(step);
     return startPortable({ ...env, step });
