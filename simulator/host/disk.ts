@@ -42,6 +42,8 @@ export class SimulatedDisk {
   /** Files of which a crash has lost a write, until another write of them is durable. */
   #lost = new Set<string>();
   #reads = 0;
+  /** The same object for a disk and its copies. */
+  lineage: object = {};
   /** The last entry that any run was given to apply: a state machine on this disk may have it. */
   applied = 0;
   /** The file that was read last, if it did not exist; and whether a write of it had begun. */
@@ -93,6 +95,7 @@ export class SimulatedDisk {
   /** The disk that a power failure would leave. */
   copy(): SimulatedDisk {
     const disk = new SimulatedDisk();
+    disk.lineage = this.lineage;
     disk.applied = this.applied;
     for (const [name, text] of this.#files) disk.#files.set(name, text);
     disk.#lost = new Set([...this.#lost, ...this.#pending.keys()]);

@@ -1,4 +1,5 @@
 /** An operator who starts a server on a wrong disk, and puts the right one back if it refuses. */
+import { type Configuration, noConfiguration } from "../../kernel/index.ts";
 import type { HostContext } from "./context.ts";
 import { SimulatedDisk } from "./disk.ts";
 import type { HostFault } from "./faults.ts";
@@ -8,7 +9,9 @@ import type { HostServer, Volume } from "./server.ts";
 const LOOKS_EVERY = 50;
 const PATIENCE = 5000;
 
-const emptyVolume = (): Volume => ({ disk: new SimulatedDisk(), obligations: null });
+function emptyVolume(bootstrap: Configuration): Volume {
+  return { disk: new SimulatedDisk(), obligations: null, bootstrap };
+}
 
 export class Operator {
   readonly #context: HostContext;
@@ -34,7 +37,8 @@ export class Operator {
     count(kind);
     trace(`${kind} of ${server.id}${kind === "swapped-disk" ? ` and ${other?.id}` : ""}`);
     if (kind === "wiped-disk") {
-      this.#mount(server, emptyVolume(), true);
+      // In half of the wipes, the server is told to join under its old name.
+      this.#mount(server, emptyVolume((pick >> 4) % 2 ? noConfiguration : own.bootstrap), true);
       events.after(lasts, () => this.#afterWipe(server, own, events.now));
       return;
     }
@@ -85,8 +89,11 @@ export class Operator {
     if (isOverdue && !this.#servers.some((it) => it.hasHadTerm)) {
       count("foundings begun anew");
       trace("all servers get empty disks, because none has had a term");
-      for (const it of this.#servers) this.#mount(it, emptyVolume(), true);
-      next(emptyVolume(), events.now);
+      const { bootstrap } = this.#context;
+      const anew = ({ id }: HostServer): Volume =>
+        emptyVolume(bootstrap.voters.includes(id) ? bootstrap : noConfiguration);
+      for (const it of this.#servers) this.#mount(it, anew(it), true);
+      next(anew(server), events.now);
     } else if (isOverdue || server.suspicion === "has-refused") {
       const { volume } = server;
       this.#putBack(server, aside, true);

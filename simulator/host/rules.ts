@@ -22,6 +22,7 @@ export type HostRule =
   | "Persisted Means Durable"
   | "Restart Recovers What Was Persisted"
   | "Sync Before Recover"
+  | "One Disk Votes For A Name"
   | "Sends What The Kernel Asked"
   | "Snapshot Transfers Are Reported"
   | "Applies What Is Committed"

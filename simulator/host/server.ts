@@ -6,6 +6,9 @@ import {
   type Entry,
   type Event,
   isJoint,
+  isVoter,
+  latestConfiguration,
+  type Message,
   recover,
   type State,
   step,
@@ -38,8 +41,8 @@ interface Life {
   hangsUntil: number | null;
 }
 
-/** A disk, with what the kernel has asked to be on it. */
-export interface Volume {
+/** A disk, with what the kernel has asked to be on it, and the members for its first start. */
+export interface Volume extends Pick<HostContext, "bootstrap"> {
   readonly disk: SimulatedDisk;
   readonly obligations: Obligations | null;
 }
@@ -63,8 +66,10 @@ export class HostServer {
   #state: State | null = null;
   /** The probes to run, and the checks that need to know what they find, in order. */
   readonly #postponed: (Stepped | (() => void))[] = [];
-  readonly #context: HostContext;
+  #context: HostContext;
   #disk = new SimulatedDisk();
+  /** The disk on which it has first answered as a voter. */
+  #votingDisk: object | undefined;
   /** Changes at each start and crash. */
   #run = 0;
 
@@ -74,11 +79,12 @@ export class HostServer {
   }
 
   get volume(): Volume {
-    return { disk: this.#disk, obligations: this.obligations };
+    return { disk: this.#disk, obligations: this.obligations, bootstrap: this.#context.bootstrap };
   }
 
   /** Only while the server is down. */
-  set volume({ disk, obligations }: Volume) {
+  set volume({ disk, obligations, bootstrap }: Volume) {
+    this.#context = { ...this.#context, bootstrap };
     this.#disk = disk;
     this.obligations = obligations;
   }
@@ -308,10 +314,23 @@ export class HostServer {
 
   readonly #send: HostContext["transmit"] = (message, snapshot, done) => {
     this.#inOrder(() => this.obligations?.sends(message));
+    this.#checkDisk(message);
     const error = portError(this.#context, this.id, "send");
     if (error !== null) throw error;
     this.#context.transmit(message, snapshot, done);
   };
+
+  /** A wipe loses a command only in a rare order of events, so this looks for its cause. */
+  #checkDisk({ kind, to }: Message): void {
+    const state = this.#state;
+    if (!state || (kind !== "request-vote-response" && kind !== "append-entries-accepted")) return;
+    const { index, configuration } = latestConfiguration(state);
+    if (index > state.commitIndex || !isVoter(configuration, this.id)) return;
+    this.#votingDisk ??= this.#disk.lineage;
+    if (this.#votingDisk === this.#disk.lineage) return;
+    const what = `${this.id} sends ${kind} to ${to}, but it has been a voter on another disk`;
+    this.#context.report("One Disk Votes For A Name", what);
+  }
 
   #environment(life: Life): Environment {
     const { id } = this;

@@ -19,15 +19,21 @@ it("it loses nothing in 1,000 runs that also wipe, swap and cut its stores", asy
 });
 
 it.each([
-  ["portable/roster.ts", "one !== other;", "false;"],
-  ["portable/node/mark.ts", "texts.length >= mark.count", "true"],
-  ["portable/stored-log.ts", "head.id !== id ||", ""],
-])("those runs fail without the guard of %s", async (file, find, replace) => {
+  ["portable/roster.ts", "one !== other;", "false;", "One Disk Votes"],
+  ["portable/node/mark.ts", "texts.length >= mark.count", "true", "Restart Recovers"],
+  ["portable/stored-log.ts", "head.id !== id ||", "", /One Disk Votes|Restart Recovers/],
+  [
+    "portable/roster.ts",
+    "  const isForeign =",
+    "  return null; const isForeign =",
+    "One Disk Votes",
+  ],
+])("those runs fail without the guard of %s", async (file, find, replace, rule) => {
   const sources = "{portable/*,portable/node/mark,test/portable/kit}.ts";
   const edited = await importWith<typeof kit>(sources, "test/portable/kit.ts", {
     file,
     find,
     replace,
   });
-  await expect(edited.simulateSlips(1, 300)).rejects.toHaveProperty("report");
+  await expect(edited.simulateSlips(1, 300)).rejects.toThrow(rule);
 });

@@ -3,6 +3,8 @@ import { expect, it } from "vitest";
 import { canJudge, FILE_STORE, PRINTED_STORES, verdictsOn } from "./verdicts.ts";
 
 const SQLITE = PRINTED_STORES.find(({ path }) => path === "docs/portable.md")?.source ?? "";
+/** The mark would refuse what a wrong `load` has left out. */
+const UNMARKED = FILE_STORE.replace(/^ +assertWhole\(.*$/m, "");
 
 it.runIf(canJudge).each([
   ["no fsync of an append", "power cut: lost", FILE_STORE, "await file.datasync();", ""],
@@ -10,21 +12,21 @@ it.runIf(canJudge).each([
   [
     "a read error as no file",
     "error: lost",
-    FILE_STORE,
+    UNMARKED,
     'catch(ignore("ENOENT"))',
     "catch(() => {})",
   ],
   [
     "a short read as the end of the file",
     "short: lost",
-    FILE_STORE,
+    UNMARKED,
     /file\.createReadStream\(.*?\)/,
     "[await file.readFile()]",
   ],
   [
     "a damaged line feed as a torn write",
     "flipped bit: lost",
-    FILE_STORE,
+    UNMARKED,
     "return true",
     "return false",
   ],
