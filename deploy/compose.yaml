@@ -2,8 +2,10 @@
 #
 #   export QUORATE_TOKEN=$(openssl rand -base64 32)
 #   export TOKEN_SHA256=$(printf %s "$QUORATE_TOKEN" | sha256sum | cut -d' ' -f1)
-#   docker compose -f deploy/compose.yaml up --build
+#   QUORATE_CREATE=true docker compose -f deploy/compose.yaml up --build --wait
+#   docker compose -f deploy/compose.yaml up --wait
 #
+# The first `up` founds the cluster, and the second starts its servers again without that variable.
 # Then, with the same token:
 #
 #   docker compose -f deploy/compose.yaml exec -e QUORATE_TOKEN n1 quorate status
@@ -16,7 +18,8 @@ x-cluster: &cluster
   QUORATE_CLUSTER: local
   QUORATE_MEMBERS: >-
     n1=n1:9101@https://n1:8101,n2=n2:9101@https://n2:8101,n3=n3:9101@https://n3:8101
-  # Set it once the cluster runs. Then an empty one never takes its place, if all volumes are lost.
+  # A server whose volume is empty starts only with one of these.
+  QUORATE_CREATE: ${QUORATE_CREATE:-false}
   QUORATE_JOIN: ${QUORATE_JOIN:-false}
 
 x-server: &server

@@ -1,5 +1,5 @@
 # The key-value service as a StatefulSet. docs/kubernetes.md says how to make its image and its
-# secret, and how to grow it, shrink it and replace a volume.
+# secret, and how to found it, grow it, shrink it and replace a volume.
 apiVersion: v1
 kind: Service
 metadata:
@@ -92,8 +92,8 @@ spec:
                 quorate-0=quorate-0.quorate-peers:9101@https://quorate-0.quorate-peers:8101,
                 quorate-1=quorate-1.quorate-peers:9101@https://quorate-1.quorate-peers:8101,
                 quorate-2=quorate-2.quorate-peers:9101@https://quorate-2.quorate-peers:8101
-            # Make it "true" once the cluster runs. Then empty volumes never create a second one.
-            - { name: QUORATE_JOIN, value: "false" }
+            # A replica with an empty volume waits. docs/kubernetes.md founds the cluster.
+            - { name: QUORATE_JOIN, value: "true" }
             # It fits the memory below. Change both together.
             - { name: QUORATE_MAX_DATA_BYTES, value: "50000000" }
             # For commands that you run inside a pod.

@@ -19,11 +19,12 @@ const ports = probes.map((probe) => (probe.address() as AddressInfo).port);
 await Promise.all(probes.map((probe) => once(probe.close(), "close")));
 const members = Object.fromEntries(ids.map((id, at) => [id, `127.0.0.1:${ports[at]}`]));
 
-function start(id: string) {
+function start(id: string, create = false) {
   return startServer({
     id,
     cluster: "bank",
     members,
+    create,
     dataDir: join(folder, id),
     machine: sqliteMachine({
       file: join(folder, `${id}.sqlite`),
@@ -40,7 +41,7 @@ function start(id: string) {
 const ready = (server: Awaited<ReturnType<typeof start>>): Promise<void> =>
   server.ready({ signal: AbortSignal.timeout(60_000) });
 
-const servers = await Promise.all(ids.map(start));
+const servers = await Promise.all(ids.map((id) => start(id, true)));
 await Promise.all(servers.map(ready));
 
 /** Runs a statement on the cluster, and returns how many rows it has changed. */

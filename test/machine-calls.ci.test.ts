@@ -109,7 +109,7 @@ it("the full server calls what the table says", async () => {
 
   const members = await freeMembers();
   const member = (id: string, more = {}) =>
-    start(id, recording(), { id, members, snapshots: { trailing: 0 }, ...more });
+    start(id, recording(), { id, members, create: true, snapshots: { trailing: 0 }, ...more });
   const three = await Promise.all(["n1", "n2", "n3"].map((id) => member(id)));
   const leader = three.find(({ server }) => server.status().role === "leader")!;
   const follower = three.find((it) => it !== leader)!;

@@ -57,7 +57,7 @@ function serversOf({ main, dataBytes, memoryBytes, ports }: TrialOptions): Serve
   return ids.map(
     (id, at) =>
       new ServerProcess(id, urlOf(at), [
-        ...[`--max-old-space-size=${heap}`, "--max-semi-space-size=16", main, "serve"],
+        ...[`--max-old-space-size=${heap}`, "--max-semi-space-size=16", main, "serve", "--create"],
         ...["--id", id, "--data-dir", join(folder, id), "--insecure", "--members", members],
         ...["--election-timeout", "5000", "--max-data-bytes", String(dataBytes)],
       ]),

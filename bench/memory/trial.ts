@@ -69,7 +69,7 @@ class Trial {
     const serverAt = (at: number, ...more: string[]): ServerProcess => {
       const id = `n${at + 1}`;
       return new ServerProcess(id, urlOf(at), [
-        ...[`--max-old-space-size=${heap}`, "--max-semi-space-size=16", main, "serve"],
+        ...[`--max-old-space-size=${heap}`, "--max-semi-space-size=16", main, "serve", "--create"],
         ...["--id", id, "--cluster", "memory", "--data-dir", join(folder, id), "--insecure"],
         ...["--members", members.join(), "--election-timeout", "5000", ...more],
       ]);

@@ -2,7 +2,9 @@
  * An embedded server that counts commands: `LIBRARY PORT OPTIONS`. Its few routes have the names
  * of the service's, so that both take the same load.
  */
+import { existsSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
+import { join } from "node:path";
 import { json, text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
 
@@ -14,6 +16,7 @@ const place: { id: string; cluster: string; dataDir: string; members: Record<str
   JSON.parse(options);
 const server = await startServer({
   ...place,
+  create: !existsSync(join(place.dataDir, "mark")),
   forwardProposals: true,
   machine: {
     initial: 0,

@@ -66,7 +66,9 @@ export function service(root: string): Product {
       "election-timeout": T,
       heartbeat: HEARTBEAT,
     });
-    return [process.execPath, join(root, "dist/cli/main.js"), "serve", "--insecure", ...flags];
+    const serve = [process.execPath, join(root, "dist/cli/main.js"), "serve", "--insecure"];
+    // As a variable, so that a checkout without the flag starts too.
+    return ["env", "QUORATE_CREATE=true", ...serve, ...flags];
   };
   return { ...OURS, name: "service", command, client: join(root, "dist/service/client/index.js") };
 }

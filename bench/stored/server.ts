@@ -1,5 +1,6 @@
 /** One server of `bench/stored.ts`, in a process of its own. Its parent calls `CALLS` by name. */
 import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -52,7 +53,7 @@ const machine: typeof own = {
 };
 const options = { ...place, dataDir: join(folder, "log"), machine };
 if (restore !== undefined) await shell.restoreDirectory(restore, options);
-const server = await shell.startServer(options);
+const server = await shell.startServer({ ...options, create: !existsSync(options.dataDir) });
 const delays = monitorEventLoopDelay({ resolution: 5 });
 delays.enable();
 let trickling: Promise<number> | null = null;

@@ -28,7 +28,7 @@ export async function distantService(
       ...["--election-timeout", "1000", "--data-dir", join(place, `${at}`)],
     ];
     const child = start(process.execPath, words, {
-      env: { ...env, ...variables },
+      env: { ...env, ...variables, QUORATE_CREATE: "true" },
       stdio: "ignore",
     });
     child.once("close", (code) => code && giveUp(`${name}: server ${at} ended with code ${code}`));

@@ -55,6 +55,7 @@ const pem = (name: string): string => readFileSync(join(`${CERTIFICATES}`, name)
 const server = await startServer({
   id,
   cluster: "bench",
+  create: true,
   members: Object.fromEntries(
     [0, 1, 2].map((at) => [`n${at}`, `127.0.0.1:${Number(DIAL_PORT) + at}`]),
   ),

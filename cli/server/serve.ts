@@ -33,9 +33,9 @@ export const command = Command.make("serve", parameters, ({ settings, config }) 
     },
     {
       command:
-        "quorate serve --id n1 --data-dir n1 --insecure" +
+        "quorate serve --id n1 --data-dir n1 --insecure --create" +
         " --members n1=127.0.0.1:9101@http://127.0.0.1:8101",
-      description: "A cluster of one, on this machine",
+      description: "A new cluster of one, on this machine",
     },
   ]),
 );

@@ -5,8 +5,8 @@ import { machine } from "./machine.ts";
 
 const [id = "", addresses = "", flag] = process.argv.slice(2);
 const members = Object.fromEntries(addresses.split(",").map((it) => it.split("=")));
-const join = flag === "--join";
-const server = await startServer({ id, cluster: "bank", members, join, dataDir: id, machine });
+const first = { create: flag === "--create", join: flag === "--join" };
+const server = await startServer({ id, cluster: "bank", members, dataDir: id, machine, ...first });
 const session = server.session();
 const withinAMinute = () => ({ signal: AbortSignal.timeout(60_000) });
 server.failed.then((reason) => reason.code && Promise.reject(reason)); // exits with 1

@@ -38,8 +38,8 @@ const [a = 0, b = 0, c = 0, d = 0, e = 0, f = 0] = await freePorts(6);
 const ports = { n1: [a, b], n2: [c, d], n3: [e, f] } as const;
 const addresses = Object.values(ports).map(([, board]) => `http://127.0.0.1:${board}`);
 
-function start(id: string): void {
-  const settings: Settings = { id, dataDir: join(disks, id), ports };
+function start(id: string, create = false): void {
+  const settings: Settings = { id, dataDir: join(disks, id), create, ports };
   const agent = fork(join(import.meta.dirname, "agent.ts"), [JSON.stringify(settings)]);
   running.set(id, agent);
   agent.on("exit", (code, signal) => {
@@ -56,7 +56,7 @@ async function until<A>(find: (board: Board) => A | undefined): Promise<A> {
   }
 }
 
-for (const id of Object.keys(ports)) start(id);
+for (const id of Object.keys(ports)) start(id, true);
 for (let page = 1; page <= 9; page++) await ask(addresses, { kind: "add", task: `page ${page}` });
 console.log("nine pages are to be written");
 

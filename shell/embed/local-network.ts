@@ -62,7 +62,7 @@ export class LocalNetwork {
    * text. It cannot start while another server has this id.
    */
   transport(id: ServerId): Layer.Layer<Transport> {
-    const source = { server: id, cluster: null, check: Effect.void };
+    const source = { server: id, cluster: null, hasAnyPort: false, check: Effect.void };
     return Layer.sync(Transport, () => new Handle({ ...source, link: this.linkOf(id) }));
   }
 

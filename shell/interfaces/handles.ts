@@ -8,8 +8,17 @@ import type * as Effect from "effect/Effect";
 import type * as Scope from "effect/Scope";
 import type { ServerId } from "../../kernel/index.ts";
 import type { Link } from "./link.ts";
+import type { LogFunction } from "./log.ts";
 import type { StorageError, TransportError } from "./services.ts";
 import type { Store } from "./store.ts";
+
+/** What decides whether a server may start without data. */
+export interface Start {
+  readonly create: boolean;
+  /** As in `LinkSource`. */
+  readonly hasAnyPort: boolean;
+  readonly log: LogFunction;
+}
 
 /** A store that is not open yet. */
 export interface StoreSource {
@@ -17,7 +26,7 @@ export interface StoreSource {
   readonly owner: { readonly cluster: string; readonly server: ServerId } | null;
   /** Fails if another server uses the store. It changes no file. */
   readonly check: Effect.Effect<void, StorageError>;
-  readonly open: Effect.Effect<Store, StorageError, Scope.Scope>;
+  readonly open: (start: Start) => Effect.Effect<Store, StorageError, Scope.Scope>;
 }
 
 /** A link that is not started yet. */
@@ -25,6 +34,8 @@ export interface LinkSource {
   readonly server: ServerId;
   /** Null for a link within one process. */
   readonly cluster: string | null;
+  /** It listens on port 0, so no peer can be given its address. */
+  readonly hasAnyPort: boolean;
   /** Fails if the link could not listen. It leaves nothing behind. */
   readonly check: Effect.Effect<void, TransportError>;
   readonly link: Link;

@@ -5,11 +5,13 @@ import type { ServerId } from "../../kernel/index.ts";
 import {
   Handle,
   type LinkSource,
+  type Start,
   Storage,
   type StoreSource,
   Transport,
 } from "../interfaces/handles.ts";
 import type { Link } from "../interfaces/link.ts";
+import { type Logger, logFunctionOf, warningLogger } from "../interfaces/log.ts";
 import type { StorageError, TransportError } from "../interfaces/services.ts";
 import type { Store } from "../interfaces/store.ts";
 
@@ -18,6 +20,17 @@ export interface Parts {
   readonly link: Link;
   /** Both are stand-ins within one process. */
   readonly isLocal: boolean;
+}
+
+interface Starter {
+  readonly id: ServerId;
+  readonly create?: boolean;
+  readonly logger?: Logger;
+}
+
+export function startOf({ id, create, logger }: Starter, hasAnyPort: boolean): Start {
+  // A text from the environment, such as "false", must not found a cluster.
+  return { create: create === true, hasAnyPort, log: logFunctionOf(id, logger ?? warningLogger) };
 }
 
 const OWN_STORAGE =
@@ -33,12 +46,12 @@ const MIXED =
   "with the transport of a LocalNetwork. For other pairs, use the server of quorate/portable";
 
 /**
- * The parts of server `id`, until the scope closes. A start that is going to fail must change no
+ * The parts of a server, until the scope closes. A start that is going to fail must change no
  * file, so this first tries what it can without a write. Throws TypeError or RangeError for a
  * storage and a transport on which no server runs.
  */
 export const openParts = Effect.fnUntraced(function* (
-  id: ServerId,
+  options: Starter,
 ): Effect.fn.Return<Parts, StorageError | TransportError, Storage | Transport | Scope.Scope> {
   const storage = Handle.sourceOf(yield* Storage);
   if (storage === null) throw new TypeError(OWN_STORAGE);
@@ -46,10 +59,11 @@ export const openParts = Effect.fnUntraced(function* (
   if (transport === null) throw new TypeError(OWN_TRANSPORT);
   const isLocal = transport.cluster === null;
   if (isLocal !== (storage.owner === null)) throw new TypeError(MIXED);
-  assertOwners(id, storage, transport);
+  assertOwners(options.id, storage, transport);
   yield* storage.check;
   yield* transport.check;
-  return { store: yield* storage.open, link: transport.link, isLocal };
+  const store = yield* storage.open(startOf(options, transport.hasAnyPort));
+  return { store, link: transport.link, isLocal };
 });
 
 /** Throws RangeError if a part belongs to another server, or the two belong to two clusters. */

@@ -27,7 +27,7 @@ import { ownerName } from "../replica/stored-replica.ts";
 /** A storage for a test, which begins with `bootstrap`. It goes with a `LocalNetwork`. */
 export function memoryStorage(bootstrap: Configuration): Storage["Service"] {
   const store = new MemoryStore(bootstrap);
-  return new Handle({ owner: null, check: Effect.void, open: Effect.succeed(store) });
+  return new Handle({ owner: null, check: Effect.void, open: () => Effect.succeed(store) });
 }
 
 /** Nobody can copy it, so it counts no runs and no writes. */

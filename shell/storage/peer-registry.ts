@@ -126,6 +126,12 @@ export function setIncarnation(directory: string, incarnation: string): void {
   new IdentityFile(directory).write({ directory: incarnation, peers: {}, removed: [] });
 }
 
+/** Gives a closed directory a new incarnation at its next start. */
+export function removeIdentityFile(directory: string): void {
+  rmSync(fileOf(directory), { force: true });
+  syncPath(directory);
+}
+
 function lineOf(contents: Contents): string {
   const text = JSON.stringify({ ...contents, format: FORMAT });
   return `${checksumOf(text)} ${text}\n`;

@@ -2,16 +2,19 @@
 
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
-import { Handle, Storage, type StoreSource } from "../interfaces/handles.ts";
+import { initialDurable } from "../../kernel/index.ts";
+import { Handle, type Start, Storage, type StoreSource } from "../interfaces/handles.ts";
 import type { StorageError } from "../interfaces/services.ts";
 import { checkUnlocked } from "./database.ts";
 import { storageError } from "./errors.ts";
+import { mayStartEmpty, warnOfCreate } from "./first-start.ts";
 import { absoluteFromFirstUse } from "./paths.ts";
 import { DiskStore, type StorageOptions } from "./store.ts";
 
 /**
  * The storage of one server. A server's start fails with StorageError if the directory is in use,
- * belongs to another server, is damaged, or cannot be read and written.
+ * belongs to another server, is damaged, or cannot be read and written. It also fails if the
+ * directory has no data, unless the server has the option `create`, or is no voter of `founding`.
  */
 export function sqliteStorage(options: StorageOptions): Layer.Layer<Storage, StorageError> {
   const directory = absoluteFromFirstUse(options.directory);
@@ -29,9 +32,18 @@ export function dataDirectory(options: StorageOptions): StoreSource {
   return {
     owner: { cluster, server },
     check: attempt(() => checkUnlocked(directory)),
-    open: Effect.acquireRelease(
-      attempt(() => DiskStore.lock(options)),
-      (store) => Effect.sync(() => store.close()),
-    ),
+    open: (start) =>
+      Effect.acquireRelease(
+        attempt(() => lock(options, start)),
+        (store) => Effect.sync(() => store.close()),
+      ),
   };
+}
+
+function lock(options: StorageOptions, start: Start): DiskStore {
+  const { directory, founding } = options;
+  const first = mayStartEmpty(options, founding, start) ? initialDurable(founding) : null;
+  const store = DiskStore.lock(options, first);
+  if (start.create && store.hadData) warnOfCreate(directory, start);
+  return store;
 }

@@ -1,6 +1,13 @@
 /** Has a release write the files of embedded servers: ledger records, stored machines, backups. */
 import assert from "node:assert/strict";
-import { cpSync, mkdirSync, mkdtempDisposableSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -62,6 +69,7 @@ export async function startNumbers(shell: typeof Shell, dataDir: string) {
     id: "n1",
     cluster: "numbers",
     members: { n1 },
+    create: !existsSync(dataDir),
     dataDir,
     machine: {
       command: z.string(),
@@ -89,7 +97,8 @@ export async function startMember(
   members: { readonly n1: string },
 ) {
   const first = id === "n1" ? { n1: members.n1 } : members;
-  const server = await shell.startServer(memberOptions(shell, folder, id, first));
+  const options = memberOptions(shell, folder, id, first);
+  const server = await shell.startServer({ ...options, create: !existsSync(options.dataDir) });
   server.setPeers(new Map(Object.entries(members)));
   return server;
 }

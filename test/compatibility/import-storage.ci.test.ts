@@ -134,7 +134,10 @@ it.each([false, true])("a voter that was not imported stays out (join: %s)", asy
   const durable = { ...STORED, snapshot: { ...STORED.snapshot, configuration: THREE } };
   await importStorage(sourceOf(durable), ahead);
   await importStorage(sourceOf({ ...durable, entries: ones(8, 2) }), behind);
-  const [n2, n3] = [owned(await startServer(forgotten)), owned(await startServer(behind))];
+  const [n2, n3] = [
+    owned(await startServer({ ...forgotten, create: true })),
+    owned(await startServer(behind)),
+  ];
   await until(() => n2.status().trouble?.includes("[wrong-directory]") || n2.status().term > 0);
   expect(n2.status().trouble).toContain("remove n2, and add a server with another name");
   const n1 = owned(await startServer(ahead));

@@ -139,7 +139,7 @@ describe("the file of a sqliteMachine that ran on an own storage", () => {
     const refusal = 'the stored machine belongs to server "n1", not to';
     const swapped = { ...options("n2"), machine: options("n1").machine };
     await expect(shell.startServer(swapped)).rejects.toThrow(refusal);
-    const empty = { ...options("n1"), dataDir: join(folder, "empty") };
+    const empty = { ...options("n1"), dataDir: join(folder, "empty"), create: true };
     await expect(shell.startServer(empty)).rejects.toThrow(refusal);
   });
 

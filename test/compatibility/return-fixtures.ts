@@ -1,5 +1,5 @@
 /** The formats of servers that came with 0.5.0: a returned name, and `undefined` in a snapshot. */
-import { cpSync, rmSync } from "node:fs";
+import { cpSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type * as Shell from "quorate/shell";
 import { z } from "zod";
@@ -17,6 +17,7 @@ export async function startThree(shell: typeof Shell, folder: string) {
       id,
       cluster: "jobs",
       members,
+      create: !existsSync(join(folder, id)),
       dataDir: join(folder, id),
       machine: {
         command: z.string(),

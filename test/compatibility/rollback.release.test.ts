@@ -39,6 +39,7 @@ async function newCluster(wraps: boolean) {
     const machine = wraps ? own.withSessions(orders(), { maxSessions: 100 }) : orders();
     const server = await shell.startServer({
       ...{ id, cluster: "c", members, dataDir: join(folder, id) },
+      ...(release === "today" && !servers.has(id) && { create: true }),
       machine: machine as machines.TextMachineOptions<unknown, unknown>,
       forwardProposals: true,
       snapshots: { every: 50, trailing: 0, expansion: 0 },

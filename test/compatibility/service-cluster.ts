@@ -1,5 +1,5 @@
 /** Processes of the service under load, each of which runs the latest release or this tree. */
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished } from "vitest";
@@ -88,11 +88,10 @@ export async function serviceCluster(earlier: string) {
       await stop(id);
       const members = [...new Set([...FOUNDERS, id])].map(itemOf).join();
       const flags = ["--id", id, "--insecure", "--data-dir", join(folder, disk)];
-      const joining = FOUNDERS.includes(id) ? [] : ["--join"];
+      const creates = release === "today" && !existsSync(join(folder, disk));
+      const first = FOUNDERS.includes(id) ? (creates ? ["--create"] : []) : ["--join"];
       const program = ["--conditions=quorate-source", release === "today" ? MAIN : earlier];
-      const server = new ServerProcess(
-        serve([...flags, "--members", members, ...joining], program),
-      );
+      const server = new ServerProcess(serve([...flags, "--members", members, ...first], program));
       running.set(id, server);
       expect(await server.begun, server.said.join("\n")).toBe("serves");
     },

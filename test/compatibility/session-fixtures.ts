@@ -1,5 +1,5 @@
 /** The formats that came with 0.4.0: sessions, and replicated addresses. */
-import { cpSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type * as Shell from "quorate/shell";
 import type * as Machines from "quorate/state-machine";
@@ -14,7 +14,8 @@ export const LONG_NOTES = ["x", "y", "z"].map((it) => it.repeat(20_000));
 export async function startPair(shell: typeof Shell, folder: string) {
   const { n1, n2 } = await freeMembers();
   const options = (id: string) => notesOptions(shell, "memory", join(folder, id), { version: 0 });
-  const leader = await shell.startServer({ ...options("n1"), members: { n1 } });
+  const create = !existsSync(join(folder, "n1"));
+  const leader = await shell.startServer({ ...options("n1"), members: { n1 }, create });
   const joining = { id: "n2", members: { n1, n2 }, join: true };
   const learner = await shell.startServer({ ...options("n2"), ...joining });
   await leader.ready();

@@ -1,6 +1,6 @@
 /** The formats that came with 0.8.0: default snapshots beyond plain JSON, and urgent digests. */
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type * as Portable from "quorate/portable";
@@ -123,6 +123,7 @@ export async function startWithDigests(shell: typeof Shell, folder: string) {
       id,
       cluster: "urgent",
       members,
+      create: !existsSync(join(folder, id)),
       join: id === "n2",
       dataDir: join(folder, id),
       machine: {

@@ -73,15 +73,20 @@ describe("the servers of the compose file", () => {
     return mounted
       .replace(/^\/tokens/, `${folder}/tokens`)
       .replace("0.0.0.0", id)
-      .replace(/\$\{\w+:-(\w*)\}/g, "$1")
       .replaceAll("$$", () => "$")
       .replace(/\b(n\d):(8101|9101)/g, (_, name, port) => {
         return `127.0.0.1:${(ports.get(name) ?? 0) + (port === "9101" ? 1000 : 0)}`;
       });
   };
-  const environmentOf = (id: string, service: Service): Record<string, string> => {
+  const environmentOf = (
+    id: string,
+    service: Service,
+    given: Readonly<Record<string, string>> = {},
+  ) => {
     const entries = Object.entries({ ...service.environment, QUORATE_DATA_DIR: "/data" });
-    return Object.fromEntries(entries.map(([name, value]) => [name, here(value, id, service)]));
+    const filled = (text: string): string =>
+      text.replace(/\$\{(\w+):-(\w*)\}/g, (_, name, otherwise) => given[name] ?? otherwise);
+    return Object.fromEntries(entries.map(([name, it]) => [name, here(filled(it), id, service)]));
   };
   const quorateIn = (id: string, service: Service, ...words: readonly string[]) => {
     const env = { ...process.env, ...environmentOf(id, service), NODE_V8_COVERAGE: undefined };
@@ -109,12 +114,28 @@ describe("the servers of the compose file", () => {
     ];
     const env = { ...process.env, ...environmentOf("certs", certs as Service), PATH };
     await run(words[0] as string, words.slice(1), { env: { ...env, NODE_V8_COVERAGE: undefined } });
-    for (const [id, service] of Object.entries(servers)) {
-      const variables = Object.entries(environmentOf(id, service));
+    // The two commands at the top of the file. The first waits until all are healthy.
+    const founders = await up({ QUORATE_CREATE: "true" });
+    await until(() => founders.every((it) => / (?:leads|follows) /.test(it.said.join("\n"))));
+    await Promise.all(founders.map((it) => it.end("SIGTERM")));
+    await up({});
+  });
+
+  /** Starts the servers, with the variables of the shell in which Compose runs. */
+  async function up(given: Readonly<Record<string, string>>): Promise<ServerProcess[]> {
+    const started = Object.entries(servers).map(([id, service]) => {
+      const variables = Object.entries(environmentOf(id, service, given));
       const prefix = ["env", ...variables.map(([name, value]) => `${name}=${value}`)];
-      running.push(new ServerProcess([...prefix, ...serve([])]));
-    }
-    for (const server of running) expect(await server.begun, server.said.join("\n")).toBe("serves");
+      return new ServerProcess([...prefix, ...serve([])]);
+    });
+    running.push(...started);
+    for (const server of started) expect(await server.begun, server.said.join("\n")).toBe("serves");
+    return started;
+  }
+
+  it("found no cluster unless they are told to", () => {
+    for (const [id, service] of Object.entries(servers))
+      expect(environmentOf(id, service)).toMatchObject({ QUORATE_CREATE: "false" });
   });
 
   it("have their own keys, and not those of others or of the authority", () => {
@@ -167,7 +188,7 @@ describe("the servers of the compose file", () => {
   });
 });
 
-it("the systemd unit starts a server, which ends when it is told to", async () => {
+it("the systemd unit founds a cluster only with its variable, and ends when it is told to", async () => {
   const unit = read("quorate.service");
   const path = join(ROOT, "deploy/quorate.service");
   const verdict = spawnSync("systemd-analyze", ["verify", path], { encoding: "utf8" });
@@ -179,10 +200,18 @@ it("the systemd unit starts a server, which ends when it is told to", async () =
   writeFileSync(config, JSON.stringify(settings));
   const start = /^ExecStart=(.*)$/m.exec(unit)?.[1] ?? "";
   const words = start.replace("/etc/quorate/server.json", config).split(" ");
-  const server = new ServerProcess(["env", `PATH=${PATH}`, ...words]);
-  running.push(server);
-  expect(await server.begun, server.said.join("\n")).toBe("serves");
-  expect(await server.end("SIGTERM")).toEqual({ code: 0, signal: null });
+  const startWith = (...variables: string[]): ServerProcess => {
+    const server = new ServerProcess(["env", `PATH=${PATH}`, ...variables, ...words]);
+    running.push(server);
+    return server;
+  };
+  // The unit does not start it again after this exit code.
+  expect(await startWith().begun).toEqual({ code: 4, signal: null });
+  for (const variables of [unit.match(/(?<= set-environment )\S+/g) ?? [], []]) {
+    const server = startWith(...variables);
+    expect(await server.begun, server.said.join("\n")).toBe("serves");
+    expect(await server.end("SIGTERM")).toEqual({ code: 0, signal: null });
+  }
 });
 
 it("the systemd unit starts a server again after an early reload, or a busy port", async () => {
@@ -217,7 +246,7 @@ it("the manual's embedded server gives Prometheus every metric that the alerts a
     .replace("certs/", `${folder}/certs/`)
     .replace("quorate/shell", join(ROOT, "shell/index.ts"));
   writeFileSync(join(folder, "embedded.mts"), program);
-  const server = new ServerProcess([process.execPath, join(folder, "embedded.mts")]);
+  const server = new ServerProcess([process.execPath, join(folder, "embedded.mts"), "--create"]);
   running.push(server);
   const scrape = () => fetch(`http://127.0.0.1:${port}/metrics`);
   await until(() => scrape().catch(() => !server.isRunning));

@@ -96,8 +96,10 @@ async function kubectl(
       expect([...set.secrets.keys()]).toContain(name);
       set.secrets.set(name, files);
     },
-    "apply -f (\\S+)": (file) =>
-      set.apply(objectsIn(join(folder, file)).find(({ kind }) => kind === "StatefulSet").spec),
+    "apply -f (\\S+)": (file) => {
+      const objects = objectsIn(join(folder, file === "-" ? "piped" : file));
+      return set.apply(objects.find(({ kind }) => kind === "StatefulSet").spec);
+    },
     "rollout restart statefulset/quorate": () => set.restart(),
     "rollout status statefulset/quorate": () => set.rollOut(),
     "delete pod quorate-(\\d)": (pod) => set.deletePod(Number(pod)),

@@ -54,7 +54,7 @@ it("every command of the guide succeeds, and no write is lost", async () => {
   };
 
   await follow("Start");
-  expect(set.variables(0)).toContain("QUORATE_JOIN=true");
+  for (const pod of set.ordinals) expect(set.variables(pod).join()).not.toContain("QUORATE_CREATE");
   const client = makePromiseClient({
     endpoints: [0, 1, 2].map((pod) => set.here(`https://quorate-${pod}.quorate-peers:8101`, pod)),
     token: await run('printf %s "$TOKEN"'),

@@ -72,7 +72,9 @@ export async function runBank(folder: string) {
   const tellers = new Map<string, Teller>();
   // Nobody's arguments ever name a server that was added, except its own.
   function start(id: string) {
-    const words = founders.includes(id) ? [list(founders)] : [list([id]), "--join"];
+    const words = founders.includes(id)
+      ? [list(founders), ...(tellers.has(id) ? [] : ["--create"])]
+      : [list([id]), "--join"];
     tellers.set(id, startTeller(folder, [id, ...words]));
   }
   const ask = (id: string, line: string) => tellers.get(id)!.ask(line);

@@ -145,7 +145,7 @@ it("rotates its certificates at SIGHUP, and refuses invalid ones", async () => {
   const members = `n1=127.0.0.1:${peerPort}@https://127.0.0.1:${port}`;
   const place = ["--id", "n1", "--data-dir", join(folder, "data"), "--members", members];
   const flags = [...place, ...write(one, two), "--lease-reads"];
-  served = new Served([...flags, "--rate-limit", "0.001", "--rate-burst", "4"]);
+  served = new Served([...flags, "--create", "--rate-limit", "0.001", "--rate-burst", "4"]);
   await served.said("serving");
   const both = async () => [await shown(peerPort, peer), await shown(port, peer)];
   expect(await both()).toEqual([fingerprint(one), fingerprint(two)]);
@@ -195,7 +195,7 @@ it("without certificates it exits at SIGHUP", async () => {
   const port = await freePort();
   const members = `n1=127.0.0.1:${port + 1000}@http://127.0.0.1:${port}`;
   const place = ["--id", "n1", "--data-dir", join(folder, "data"), "--members", members];
-  served = new Served([...place, "--insecure"]);
+  served = new Served([...place, "--insecure", "--create"]);
   await served.said("serving");
   const { child } = served;
   const closed = once(child, "close");

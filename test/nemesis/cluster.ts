@@ -143,6 +143,8 @@ export class Cluster extends Fleet {
     const process = new ServerProcess([
       ...this.network.prefix(host),
       ...["env", `${RELEASE}=${server.release}`],
+      // An operator has left it on. As a variable, so that a release without it starts too.
+      `QUORATE_CREATE=${!joins}`,
       ...serve(flags, this.#programOf(server)),
     ]);
     this.runs.push({ process, release: server.release });

@@ -1,5 +1,5 @@
 /** Servers of the service in this process, on real disks and ports. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
@@ -55,11 +55,13 @@ export async function runStoppable(
     return { host, port: Number(port) };
   };
   const { peer, client } = members[id] as Address;
+  const { dataDir = newFolder() } = options;
   const service = runService({
     id,
     cluster: "test",
-    dataDir: options.dataDir ?? newFolder(),
+    dataDir,
     members: new Map(Object.entries(members)),
+    create: !existsSync(join(dataDir, "mark")),
     join: false,
     peerListen: listenAt(`tcp://${peer}`),
     peerTls: null,

@@ -2,10 +2,13 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { LocalNetwork } from "../../shell/embed/local-network.ts";
-import { Handle, Storage, Transport } from "../../shell/interfaces/handles.ts";
+import { Handle, type Start, Storage, Transport } from "../../shell/interfaces/handles.ts";
 import type { Link, Receiver } from "../../shell/interfaces/link.ts";
 import type { StorageError, TransportError } from "../../shell/interfaces/services.ts";
 import type { Store } from "../../shell/interfaces/store.ts";
+
+/** Lets a store be made, and keeps quiet if it exists. */
+export const FIRST_START: Start = { create: true, hasAnyPort: false, log() {} };
 
 /** `real` with other members. The rest still run on `real`, which may have private fields. */
 export function replacing<T extends object>(real: T, members: Partial<T>): T {
@@ -20,7 +23,7 @@ export function replacing<T extends object>(real: T, members: Partial<T>): T {
 
 /** The store of a `memoryStorage`. */
 export const storeOf = (storage: Storage["Service"]): Store =>
-  Effect.runSync(Effect.scoped(Handle.sourceOf(storage)!.open));
+  Effect.runSync(Effect.scoped(Handle.sourceOf(storage)!.open(FIRST_START)));
 
 /** The same storage, with the members that `change` gives for its store. */
 export function withStore(
@@ -29,7 +32,8 @@ export function withStore(
 ): Layer.Layer<Storage, StorageError> {
   const changed = Storage.useSync((handle) => {
     const source = Handle.sourceOf(handle)!;
-    const open = Effect.map(source.open, (real) => replacing(real, change(real)));
+    const open = (start: Start) =>
+      Effect.map(source.open(start), (real) => replacing(real, change(real)));
     return new Handle({ ...source, open });
   });
   const given = storage instanceof Handle ? Layer.succeed(Storage, storage) : storage;
@@ -48,11 +52,14 @@ export function withLink(
   return Layer.provide(Layer.effect(Transport, changed), transport);
 }
 
-/** A data directory that goes with a `LocalNetwork`, which no program can have. */
+/** A data directory for a `LocalNetwork`, which no program can have. It needs no `create`. */
 export function asLocal(
   storage: Layer.Layer<Storage, StorageError>,
 ): Layer.Layer<Storage, StorageError> {
-  const changed = Storage.useSync((it) => new Handle({ ...Handle.sourceOf(it)!, owner: null }));
+  const changed = Storage.useSync((handle) => {
+    const source = Handle.sourceOf(handle)!;
+    return new Handle({ ...source, owner: null, open: (_: Start) => source.open(FIRST_START) });
+  });
   return Layer.provide(Layer.effect(Storage, changed), storage);
 }
 

@@ -14,7 +14,7 @@ async function commandOf(name: string) {
   const url = `http://127.0.0.1:${port}`;
   const members = `n1=127.0.0.1:${await freePort()}@${url}`;
   const flags = name.startsWith("serve")
-    ? ["--id", "n1", "--insecure", "--members", members]
+    ? ["--id", "n1", "--insecure", "--create", "--members", members]
     : ["--servers", "1", "--port", `${port}`];
   return { url, words: [MAIN, ...name.split(" "), "--data-dir", folder, ...flags] };
 }

@@ -23,7 +23,7 @@ export async function startServers(
   const tokens = tokenFlags(directory);
   const starting = IDS.map(async (id) => {
     const command = serve([
-      ...["--id", id, "--cluster", CLUSTER, "--members", network.members],
+      ...["--id", id, "--cluster", CLUSTER, "--members", network.members, "--create"],
       ...(await network.flags(id, directory)),
       ...["--data-dir", join(directory, "data", id)],
       ...["--journal", join(directory, "journals", id)],

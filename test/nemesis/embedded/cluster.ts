@@ -61,7 +61,14 @@ export class EmbeddedCluster extends Fleet {
       isStored: this.#workload.stored,
       repeatsBlindly: this.#workload.plant === "blind-retries",
       tlsFiles: await this.network.flags(id, this.directory),
-      options: { id, cluster: CLUSTER, members, dataDir, join: !isBootstrapMember },
+      options: {
+        id,
+        cluster: CLUSTER,
+        members,
+        dataDir,
+        join: !isBootstrapMember,
+        ...(isBootstrapMember && !runsEarlier && { create: true }),
+      },
     };
     const words = [process.execPath, PROGRAM, JSON.stringify(settings)];
     const own = new ServerProcess([...this.network.prefix(server.host), ...words]);

@@ -15,6 +15,7 @@ export interface Settings {
   readonly repeatsBlindly: boolean;
   readonly tlsFiles: readonly string[];
   readonly options: Pick<Shell.SimpleOptions<never>, "id" | "cluster" | "members" | "dataDir"> & {
+    readonly create?: boolean;
     readonly join: boolean;
   };
 }

@@ -95,6 +95,7 @@ it("a blank server takes no message from its transport", async () => {
     id: "n1",
     stateMachine: sum,
     peers: new Map(),
+    create: true,
     storage: sqliteStorage({ directory: newFolder(), cluster: "c", server: "n1", founding }),
     transport: withLink(tcpTransport(plain("n1", { cluster: "c" })), () => ({
       start: (receiver) => Effect.sync(() => resolve(receiver)),

@@ -14,7 +14,7 @@ async function start(id: string, members: Record<string, string>, more: object =
   const said: string[] = [];
   const keep = (text: string) => void said.push(text);
   const server = await startServer({
-    ...{ id, cluster: "shop", members, dataDir: newFolder(), machine: sum },
+    ...{ id, cluster: "shop", members, dataDir: newFolder(), machine: sum, create: true },
     logger: { info() {}, warn: keep, error: keep },
     ...more,
   });

@@ -2,6 +2,7 @@
  * A language model wrote these state machines without sight of the default snapshot. On both
  * servers, each must answer as a plain run of `apply` does, even if its snapshots are refused.
  */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import {
@@ -80,7 +81,11 @@ async function fullCluster(cluster: string, machineAt: (id: string) => Machine, 
   return {
     ...{ running, optionsOf, at: (id: string) => running.get(id)! },
     async start(ids: readonly string[]) {
-      for (const id of ids) running.set(id, owned(await startServer(optionsOf(id))));
+      for (const id of ids) {
+        const options = optionsOf(id);
+        const create = !existsSync(options.dataDir);
+        running.set(id, owned(await startServer({ ...options, create })));
+      }
       for (const id of ids) await running.get(id)!.ready();
     },
     async crash(ids: readonly string[]) {

@@ -45,7 +45,7 @@ it("bytes go through forwarding, check, apply and subscribe unchanged", async ()
     forwardProposals: true,
     timing: { electionTimeout: 1000 },
   };
-  const leader = owned(await startServer({ ...common, members: { n1: members.n1 } }));
+  const leader = owned(await startServer({ ...common, members: { n1: members.n1 }, create: true }));
   const joiner = { id: "n2", members, dataDir: newFolder(), join: true };
   const follower = owned(await startServer({ ...common, ...joiner }));
   await leader.ready();

@@ -20,7 +20,7 @@ function answersOfWorkers(ports: readonly number[]): readonly string[] {
       process.on("disconnect", () => process.exit());
       const machine = { initial: 0, apply: (n) => ({ state: n + 1, response: "works" }), snapshot: String, restore: Number };
       const members = { n1: "127.0.0.1:" + process.env.port };
-      const started = startServer({ id: "n1", cluster: "c", members, dataDir: "data" + cluster.worker.id, machine });
+      const started = startServer({ id: "n1", cluster: "c", members, dataDir: "data" + cluster.worker.id, machine, create: true });
       process.send(await started.then((it) => it.session().propose("up"), (error) => error.message));
     }`;
   writeFileSync(join(cwd, "main.mjs"), program);
@@ -51,7 +51,7 @@ it("workers that run members of the key-value service can share its port for cli
     const [host, ports, own] = ["127.0.0.1", [${ports}], cluster.worker.id];
     const client = "http://" + host + ":" + ports[0];
     const started = runService({
-      id: "n" + own, cluster: "c", dataDir: "data" + own, join: false,
+      id: "n" + own, cluster: "c", dataDir: "data" + own, create: true, join: false,
       members: new Map([1, 2].map((n) => ["n" + n, { peer: host + ":" + ports[n], client }])),
       peerListen: { host, port: ports[own] }, api: { listen: { host, port: ports[0] } },
       peerTls: null, insecure: "loopback", leaseReads: false, journalDir: null,

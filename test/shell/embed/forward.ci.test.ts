@@ -43,7 +43,7 @@ async function pair(
   const members = { n1: `127.0.0.1:${await freePort()}`, n2: `127.0.0.1:${await freePort()}` };
   const common = { cluster: "c", machine, timing: { electionTimeout: 1000 } };
   const [first, second] = [newFolder(), newFolder()];
-  const initial = { id: "n1", members: { n1: members.n1 }, dataDir: first };
+  const initial = { id: "n1", members: { n1: members.n1 }, dataDir: first, create: true };
   const leader = owned(await startServer({ ...common, ...initial, forwardProposals: atLeader }));
   const joiner = { id: "n2", members, dataDir: second, join: true };
   const other = owned(await startServer({ ...common, ...joiner, forwardProposals: atFollower }));

@@ -14,7 +14,7 @@ it("no forwarded proposal fails or counts twice while the leader stops", async (
   const common = { cluster: "c", members, machine: sum, forwardProposals: true, timing };
   const servers = await Promise.all(
     Object.keys(members).map((id) =>
-      startServer({ ...common, id, dataDir: newFolder() }).then(owned),
+      startServer({ ...common, id, dataDir: newFolder(), create: true }).then(owned),
     ),
   );
   await Promise.all(servers.map((it) => it.ready()));
@@ -39,7 +39,7 @@ it("a server listens apart from its advertised address, within its limits", asyn
   const [advertised, listen, second] = [await address(), await address(), await address()];
   const common = { cluster: "c", machine: sum, limits: { maxFrameBytes: 1 << 16 } };
   const first = { id: "n1", members: { n1: advertised }, listen, dataDir: newFolder() };
-  const leader = owned(await startServer({ ...common, ...first }));
+  const leader = owned(await startServer({ ...common, ...first, create: true }));
   // As if a proxy led from the advertised address to the other.
   const members = { n1: listen, n2: second };
   const joiner = { id: "n2", members, join: true, dataDir: newFolder() };

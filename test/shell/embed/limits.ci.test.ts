@@ -33,7 +33,7 @@ async function pair(first: Settings, second: Settings = first) {
   const start = async (id: "n1" | "n2", { limits = {}, ...rest }: Settings) =>
     owned(
       await startServer({
-        ...{ id, stateMachine: lengths, forwardProposals: true, ...rest },
+        ...{ id, stateMachine: lengths, create: true, forwardProposals: true, ...rest },
         peers: new Map(Object.entries(ports).map(([it, port]) => [it, `127.0.0.1:${port}`])),
         storage: sqliteStorage({
           directory: newFolder(),

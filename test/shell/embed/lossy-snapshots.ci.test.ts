@@ -34,7 +34,7 @@ function site(members: Record<string, string> = { n1: "127.0.0.1:0" }) {
   const logger = { info() {}, warn: note, error: note };
   const start = async <S>(machine: ReturnType<typeof changing<S>>, id = "n1", more = {}) => {
     const options = { id, cluster: "c", members, dataDir: join(folder, id), machine, logger };
-    return owned(await startServer({ ...options, ...more }));
+    return owned(await startServer({ ...options, create: !existsSync(options.dataDir), ...more }));
   };
   return { folder, said, start };
 }

@@ -1,4 +1,5 @@
 /** The membership calls, on servers that speak TCP and are never told a later address. */
+import { readdirSync } from "node:fs";
 import { describe, expect, it, vi } from "vitest";
 import {
   backupServer,
@@ -33,8 +34,9 @@ async function cluster(...founders: string[]) {
     const join = !founders.includes(id);
     const members = { ...(join ? {} : first), [id]: at[id]! };
     folders[id] ??= newFolder();
+    const create = readdirSync(folders[id]).length === 0;
     const own = { id, members, join, dataDir: folders[id], snapshots: { trailing: 0 } };
-    running[id] = await startServer({ ...own, cluster: "c", machine: sum, timing });
+    running[id] = await startServer({ ...own, create, cluster: "c", machine: sum, timing });
     owned(running[id]);
     return running[id];
   };

@@ -285,6 +285,7 @@ describe("names", () => {
       id: "n1",
       cluster: "counters",
       members,
+      create: true,
       dataDir: newFolder(),
       machine: {
         command,

@@ -22,7 +22,7 @@ async function members(ids: readonly string[], more: Partial<SimpleOptions<typeo
   const options = { cluster: "shop", members: addresses, machine: sum, ...more };
   const logger = { info, warn, error: warn };
   const start = async (id: string) =>
-    owned(await startServer({ ...options, id, logger, dataDir: newFolder() }));
+    owned(await startServer({ ...options, id, logger, dataDir: newFolder(), create: true }));
   return { start, events, warnings };
 }
 

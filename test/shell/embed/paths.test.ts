@@ -7,6 +7,7 @@ import { generalOptions } from "../../../shell/embed/options.ts";
 import * as shell from "../../../shell/index.ts";
 import { Handle } from "../../../shell/interfaces/handles.ts";
 import { newFolder } from "../../tools/folders.ts";
+import { FIRST_START } from "../parts.ts";
 import { FAST } from "../storage/directories.ts";
 import { owned, sum } from "./servers.ts";
 
@@ -91,7 +92,7 @@ it("after a chdir, a storage measures its own files, and misses only those that 
   const founding = { voters: ["n1"], outgoingVoters: [], learners: [] };
   const layer = shell.sqliteStorage({ directory: "data", cluster: "shop", server: "n1", founding });
   const open = Effect.provide(
-    shell.Storage.use((it) => Handle.sourceOf(it)!.open),
+    shell.Storage.use((it) => Handle.sourceOf(it)!.open(FIRST_START)),
     layer,
   );
   const use = Effect.map(open, (storage) => {

@@ -266,7 +266,7 @@ it("typed commands reach a database, beside plain ones, and a backup has them", 
   });
   const [folder, other] = [newFolder(), newFolder()];
   for (const before of [0, 3]) {
-    await using server = await startServer(place("old", folder));
+    await using server = await startServer({ ...place("old", folder), create: before === 0 });
     const total: number = await server.session().propose({ cents: 1 });
     expect(total).toBe(before + 1);
     await server.takeSnapshot();

@@ -1,5 +1,5 @@
 /** Clusters on data directories, whose options a test may change between two starts. */
-import { mkdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import * as shell from "../../../shell/index.ts";
 import { freePort } from "../../tools/free-port.ts";
@@ -41,6 +41,7 @@ export async function siteOf(
     const storage = shell.sqliteStorage({ directory, cluster: "c", server: id, founding });
     const server = await shell.startServer({
       id,
+      create: !existsSync(directory),
       stateMachine: machineOf(id, folderOf(id)),
       peers: new Map(Object.entries(members)),
       storage: parts.isWithoutId ? asLocal(storage) : storage,

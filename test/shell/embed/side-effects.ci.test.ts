@@ -61,7 +61,9 @@ function site(members: Record<string, string>) {
   const logger = { info() {}, warn() {}, error: (text: string) => errors.push(text) };
   const start = async (id: string, machine: Shop) => {
     const options = { id, cluster: "c", members, dataDir: join(folder, id), machine, logger };
-    const server = owned(await startServer({ ...options, snapshots: { trailing: 0 } }));
+    const server = owned(
+      await startServer({ ...options, create: true, snapshots: { trailing: 0 } }),
+    );
     return { server, options, sell: () => server.session().propose("tea") };
   };
   return { folder, errors, start };

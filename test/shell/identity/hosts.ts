@@ -98,7 +98,7 @@ export class Site {
     for (const id of ids) {
       const { storage, ...options } = generalOptions({
         ...{ id, cluster: this.cluster, members: this.addresses, dataDir: this.path(disk ?? id) },
-        ...{ machine: sum, timing: { electionTimeout: 300 } },
+        ...{ create: true, machine: sum, timing: { electionTimeout: 300 } },
         ...{ logger: { info: note, warn: note, error: note }, ...settings },
       });
       const wrapped = withStore(storage, (real) => ({

@@ -84,6 +84,7 @@ async function start(process: string, root: string, net: Awaited<ReturnType<type
     cluster: "c",
     members: id === "L" ? addresses : voters,
     listen: `127.0.0.1:${net.ports.get(process)}`,
+    create: true,
     join: id === "L",
     dataDir: join(root, process),
     machine: {

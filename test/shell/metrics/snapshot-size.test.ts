@@ -1,4 +1,5 @@
 /** A server warns of a snapshot that is too large for its heap, however it came by that snapshot. */
+import { readdirSync } from "node:fs";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { startServer } from "../../../shell/index.ts";
 import { HEAP_PER_SNAPSHOT_BYTE } from "../../../shell/metrics/snapshot-size.ts";
@@ -27,7 +28,11 @@ async function start(id: string, members: Record<string, string>, dataDir = newF
   };
   const logger = { info: () => {}, warn, error: () => {} };
   const options = { id, cluster: "test", members, dataDir, machine, logger, join: id !== "n1" };
-  const server = await startServer({ ...options, checkSnapshots: false });
+  const server = await startServer({
+    ...options,
+    create: readdirSync(dataDir).length === 0,
+    checkSnapshots: false,
+  });
   onTestFinished(() => server.stop());
   const grow = async (size: number) => {
     await server.session().propose(String(size));

@@ -35,7 +35,7 @@ it.runIf(existsSync("/proc/self"))("ends where a directory takes no others", asy
   const serve = async () => {
     const port = await freePort();
     const members = `n1=127.0.0.1:${port + 1000}@http://127.0.0.1:${port}`;
-    return ["serve", "--insecure", "--id", "n1", "--members", members];
+    return ["serve", "--insecure", "--create", "--id", "n1", "--members", members];
   };
   const data = join(newFolder(), "n1");
   const ends = [

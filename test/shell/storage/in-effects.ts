@@ -1,4 +1,5 @@
 /** The calls of a store as Effects, which a test can interrupt and run in a scope. */
+
 import * as Effect from "effect/Effect";
 import type { PersistEffect, Snapshot } from "../../../kernel/index.ts";
 import { onStore } from "../../../shell/interfaces/abortable.ts";
@@ -6,6 +7,7 @@ import type { Store } from "../../../shell/interfaces/store.ts";
 import type { StorageOptions } from "../../../shell/storage/index.ts";
 import { absolutePath } from "../../../shell/storage/paths.ts";
 import { dataDirectory } from "../../../shell/storage/sqlite.ts";
+import { FIRST_START } from "../parts.ts";
 
 export function inEffects(store: Store) {
   return {
@@ -30,6 +32,6 @@ export type Calls = ReturnType<typeof inEffects>;
 /** Opens a data directory until the scope closes. */
 export const openStorage = (options: StorageOptions) =>
   Effect.map(
-    dataDirectory({ ...options, directory: absolutePath(options.directory) }).open,
+    dataDirectory({ ...options, directory: absolutePath(options.directory) }).open(FIRST_START),
     inEffects,
   );

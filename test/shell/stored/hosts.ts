@@ -49,6 +49,7 @@ export async function hosts<R, V>(
     const logger = { info() {}, warn() {}, error: (text: string) => errors.push(text) };
     const server = await startServer({
       ...optionsOf(id),
+      create: true,
       machine,
       logger,
       timing: { electionTimeout: 150 },

@@ -61,6 +61,7 @@ class Member {
       id: this.id,
       stateMachine: machine,
       peers: new Map(),
+      create: true,
       snapshots: { every: 20, trailing: 2 },
     }).pipe(Effect.provide(context), Scope.provide(scope));
     this.server = await Effect.runPromise(starting);
