@@ -40,6 +40,11 @@ export const REPLACE: Diagnosis = advise(
 export const OTHER_RELEASE: Diagnosis = advise("wrong-release", "use the version that wrote it");
 export const OTHER_PATH: Diagnosis = advise("wrong-directory", "check the path of the directory");
 
+const IN_USE = advise("directory-in-use", "another process has it open: stop that one first");
+
+/** For a lock that another has. */
+export const inUse = (path: string): never => fail(path, "database is locked", IN_USE);
+
 const THEN = "then start the server again";
 const FAILING = advise("disk-error", `look at the disk and the system's log, ${THEN}`);
 export const MAKE_ROOM: Diagnosis = advise("disk-error", `free some space on the disk, ${THEN}`);
@@ -49,7 +54,7 @@ const NO_DIRECTORY = advise("wrong-directory", "give a directory, and not a file
 
 /** By SQLite's primary result code (`sqlite.org/rescode.html`), and by Node's code. */
 const ADVICE: Readonly<Record<number | string, Diagnosis>> = {
-  5: advise("directory-in-use", "another process has it open: stop that one first"),
+  5: IN_USE,
   8: advise("disk-error", "make it writable for this user"),
   11: REPLACE,
   13: MAKE_ROOM,

@@ -86,6 +86,8 @@ export function timeAndChance(inside: typeof globalThis): Record<string, unknown
     process: {
       platform: "linux",
       env: {},
+      // No command runs, so no directory is locked.
+      permission: { has: () => false },
       cpuUsage: () => ({ user: 0, system: 0 }),
       hrtime: Object.assign(() => {}, { bigint: nanoseconds }),
     },

@@ -46,6 +46,18 @@ describe("settings of a server", () => {
     });
   });
 
+  it("have `create` only if a flag, a variable or the file says so", () => {
+    const config = file("create.json", JSON.stringify({ create: true }));
+    const given = [
+      readSettings(FLAGS, {}, null),
+      readSettings({ ...FLAGS, create: true }, {}, null),
+      readSettings(FLAGS, { QUORATE_CREATE: "true" }, null),
+      readSettings(FLAGS, {}, config),
+      readSettings(FLAGS, { QUORATE_CREATE: "false" }, config),
+    ];
+    expect(given.map((it) => it.create)).toEqual([false, true, true, true, false]);
+  });
+
   it("may have a byte order mark, and hashes in capitals", () => {
     const token = { sha256: "CD".repeat(32), role: "read" };
     const tokens = file("marked-tokens.json", `\uFEFF${JSON.stringify([token])}`);

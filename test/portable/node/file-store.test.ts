@@ -116,8 +116,21 @@ it("a closed store writes nothing", async () => {
   expect(await store.load()).toEqual(["first"]);
 });
 
-it("after `lock` is deleted, a store goes on only until a second one opens", async () => {
-  const { store: first, folder } = await opened();
+it("after `lock` is deleted, a store goes on, and a second one is refused", async () => {
+  const { store, folder } = await opened();
+  await store.replace(["first"]);
+  fs.rmSync(join(folder, "lock"));
+  await expect(opened(folder)).rejects.toThrow("cannot lock");
+  await store.append(["alone"]);
+  expect(await store.load()).toEqual(["first", "alone"]);
+});
+
+it("without `flock` and `lock`, a store goes on only until a second one opens", async () => {
+  const real = Object.getOwnPropertyDescriptor(process, "platform")!;
+  Object.defineProperty(process, "platform", { value: "sunos" });
+  const { store: first, folder } = await opened().finally(() =>
+    Object.defineProperty(process, "platform", real),
+  );
   await first.replace(["first"]);
   fs.rmSync(join(folder, "lock"));
   await first.append(["alone"]);

@@ -7,7 +7,7 @@ import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
 
 /** Starts a worker for each port, one after the other. Each says whether its server works. */
-function answersOfWorkers(ports: readonly number[]): readonly string[] {
+function answersOfWorkers(ports: readonly number[], create = true): readonly string[] {
   const cwd = newFolder();
   const program = `
     import cluster from "node:cluster";
@@ -20,7 +20,7 @@ function answersOfWorkers(ports: readonly number[]): readonly string[] {
       process.on("disconnect", () => process.exit());
       const machine = { initial: 0, apply: (n) => ({ state: n + 1, response: "works" }), snapshot: String, restore: Number };
       const members = { n1: "127.0.0.1:" + process.env.port };
-      const started = startServer({ id: "n1", cluster: "c", members, dataDir: "data" + cluster.worker.id, machine, create: true });
+      const started = startServer({ id: "n1", cluster: "c", members, dataDir: "data" + cluster.worker.id, machine, create: ${create} });
       process.send(await started.then((it) => it.session().propose("up"), (error) => error.message));
     }`;
   writeFileSync(join(cwd, "main.mjs"), program);
@@ -29,6 +29,11 @@ function answersOfWorkers(ports: readonly number[]): readonly string[] {
 
 it("workers with ports of their own each run a server", async () => {
   expect(answersOfWorkers([await freePort(), await freePort()])).toEqual(["works", "works"]);
+});
+
+it("workers on port 0 do not each found a cluster by themselves", () => {
+  const refusal = expect.stringMatching(/it has no data; this process is a worker of node:cluster/);
+  expect(answersOfWorkers([0, 0], false)).toEqual([refusal, refusal]);
 });
 
 it("a second worker cannot start the same server in another directory", async () => {
