@@ -82,7 +82,7 @@ async function movedCluster(name: string, setUp: SetUp) {
 
 describe.each(Object.entries<SetUp>(SET_UPS))("a cluster that ran on its own %s", (name, setUp) => {
   it("keeps its commands and sessions, and gains every protection", async () => {
-    const { folder, servers, start, stop, expectNotes } = await movedCluster(name, setUp);
+    const { folder, options, servers, start, stop, expectNotes } = await movedCluster(name, setUp);
     const stored = await Promise.all(IDS.map((id) => shell.readStored(join(folder, id, "data"))));
     const logs = stored.map((it) => it.durable);
     expect(logs.map((it) => it.snapshot.lastIndex > 0)).toEqual([true, true, !setUp.hasJoiner]);
@@ -121,7 +121,9 @@ describe.each(Object.entries<SetUp>(SET_UPS))("a cluster that ran on its own %s"
 
     await stop(...IDS);
     rmSync(join(folder, "n2"), { recursive: true });
-    await start("n2", "n3");
+    await expect(start("n2")).rejects.toThrow("it has no data");
+    servers.set("n2", await shell.startServer({ ...options("n2"), join: true }));
+    await start("n3");
     await until(() => servers.get("n2")!.status().trouble?.includes("[wrong-directory]"));
     await start("n1");
     await servers.get("n3")!.ready();

@@ -78,7 +78,12 @@ it("a server of the bank exits with 1 after a disk error", async () => {
 
 it("an agent of the task board exits with 1 after a disk error", async () => {
   const port = await freePort();
-  const settings = JSON.stringify({ id: "n1", dataDir: "n1", ports: { n1: [port + 1, port] } });
+  const settings = JSON.stringify({
+    id: "n1",
+    dataDir: "n1",
+    create: true,
+    ports: { n1: [port + 1, port] },
+  });
   const { result } = run([join(ROOT, "examples/task-board/agent.ts"), settings]);
   const url = `http://127.0.0.1:${port}`;
   await ask([url], { kind: "add", task: "small" });

@@ -15,7 +15,7 @@ async function board(...ids: string[]) {
   const [port, disks] = [await freePort(), newFolder()];
   const ports = Object.fromEntries(ids.map((id, at) => [id, [port + 1000 + at, port + at]]));
   const agents = ids.map((id) => {
-    const settings = JSON.stringify({ id, dataDir: join(disks, id), ports });
+    const settings = JSON.stringify({ id, dataDir: join(disks, id), create: true, ports });
     const execArgv = ["--conditions=quorate-source"];
     const agent = fork(join(ROOT, "examples/task-board/agent.ts"), [settings], { execArgv });
     onTestFinished(async () => void (agent.kill("SIGKILL") && (await once(agent, "exit"))));

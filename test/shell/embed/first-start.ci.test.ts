@@ -7,7 +7,6 @@ import { generalOptions } from "../../../shell/embed/options.ts";
 import { fileJournal, sqliteMachine, startServer } from "../../../shell/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
-import { until } from "../../tools/until.ts";
 import { imageOf } from "../storage/images.ts";
 import { owned, sum } from "./servers.ts";
 
@@ -114,8 +113,8 @@ describe("a directory without data", () => {
   it("that was made with `create` founds nothing with `join`", async () => {
     const { start } = await prepared(keepsOnlyItsDatabase);
     const server = await start("n1", JOIN);
-    await until(() => server.status().trouble || server.status().role === "leader");
-    expect(server.status().trouble).toContain("[not-a-member]");
+    expect(server.status().clusterId).toBeUndefined();
+    expect(server.status().configuration.voters).toEqual([]);
   });
 });
 

@@ -6,6 +6,9 @@ import { MemoryStore } from "../../../shell/storage/memory.ts";
 import { conformanceConfiguration, type StoragePlace, storageChecks } from "./conformance.ts";
 import { newOptions } from "./directories.ts";
 import { type Calls, inEffects, openStorage } from "./in-effects.ts";
+import { skipFlock } from "./skip-flock.ts";
+
+skipFlock();
 
 function inMemory(change: (storage: Calls) => Calls): StoragePlace {
   return { open: Effect.succeed(change(inEffects(new MemoryStore(conformanceConfiguration)))) };

@@ -11,6 +11,9 @@ import { inMemory } from "./directories.ts";
 import { FaultyDisk } from "./faulty-disk.ts";
 import { imageOf, startOn } from "./images.ts";
 import { giveFormat } from "./old-formats.ts";
+import { skipFlock } from "./skip-flock.ts";
+
+skipFlock();
 
 /** One run of a server, which writes the entry `index`. */
 async function run(options: StorageOptions, index: number, started = (): void => {}) {

@@ -16,6 +16,9 @@ import { FAST, inMemory, longWrites, newOptions } from "./directories.ts";
 import { FaultyDisk } from "./faulty-disk.ts";
 import { startOn } from "./images.ts";
 import { giveFormat } from "./old-formats.ts";
+import { skipFlock } from "./skip-flock.ts";
+
+skipFlock();
 
 type Step = "write" | "restart" | 1 | 2;
 const writes = (count: number): Step[] => Array(count).fill("write");

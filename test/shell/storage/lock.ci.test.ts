@@ -12,10 +12,8 @@ import { newFolder, suiteFolder } from "../../tools/folders.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const HOLDER = join(import.meta.dirname, "lock-holder.ts");
+const KINDS = ["a data directory", "a database", "a fileStore"];
 const IN_USE = /another process has it open|another server may use it/;
-
-const earlier = suiteFolder();
-beforeAll(() => exportRelease(LATEST_RELEASE, earlier));
 
 async function holder(kind: string, folder: string, { root = ROOT, env = process.env } = {}) {
   const words = [HOLDER, root, kind, folder];
@@ -37,7 +35,7 @@ async function holder(kind: string, folder: string, { root = ROOT, env = process
 
 const newPlace = (): string => join(newFolder(), "place");
 
-describe.each(["a data directory", "a database", "a fileStore"])("%s", (kind) => {
+describe.each(KINDS)("%s", (kind) => {
   it("stays locked after a copy and without lock files, until its process ends", async () => {
     const folder = newPlace();
     const first = await holder(kind, folder, { env: { ...process.env, PATH: "" } });
@@ -52,8 +50,13 @@ describe.each(["a data directory", "a database", "a fileStore"])("%s", (kind) =>
     await first.kill();
     expect((await holder(kind, folder)).said).toBe("held");
   });
+});
 
-  it("keeps out the last release, and is kept out by it", async () => {
+describe("beside the last release", () => {
+  const earlier = suiteFolder();
+  beforeAll(() => exportRelease(LATEST_RELEASE, earlier));
+
+  it.each(KINDS)("%s has one owner, whichever comes first", async (kind) => {
     for (const roots of [
       [ROOT, earlier],
       [earlier, ROOT],

@@ -48,7 +48,7 @@ describe("one process at a time", () => {
     const first = await child("hold", options);
     expect(first.said).toBe("held");
     await expect(load(options)).rejects.toThrow(
-      /log\.sqlite: database is locked \(SQLite result 5\); another process has it open/,
+      /log\.sqlite: database is locked; another process has it open/,
     );
     first.process.kill("SIGKILL");
     await first.ended;

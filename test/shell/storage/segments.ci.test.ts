@@ -13,6 +13,9 @@ import { suiteFolder } from "../../tools/folders.ts";
 import { append, compact } from "./child.ts";
 import { inMemory } from "./directories.ts";
 import { flipped, type Image, imageOf, putImage, startOn, zeroed } from "./images.ts";
+import { skipFlock } from "./skip-flock.ts";
+
+skipFlock();
 
 const nameOf = (number: number) => `segments/${`${number}`.padStart(12, "0")}.segment`;
 const FIRST = nameOf(1);

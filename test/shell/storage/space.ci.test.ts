@@ -10,6 +10,9 @@ import { DiskStore } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";
 import { newOptions } from "./directories.ts";
+import { skipFlock } from "./skip-flock.ts";
+
+skipFlock();
 
 const MAIN = fileURLToPath(new URL("../../../cli/main.ts", import.meta.url));
 

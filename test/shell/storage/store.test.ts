@@ -22,6 +22,9 @@ import { append, compact } from "./child.ts";
 import { conformanceConfiguration } from "./conformance.ts";
 import { FAST, longWrites, newOptions, using } from "./directories.ts";
 import { flipped } from "./images.ts";
+import { skipFlock } from "./skip-flock.ts";
+
+skipFlock();
 
 const data = new Uint8Array(Buffer.from("state"));
 

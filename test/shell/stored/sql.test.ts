@@ -83,7 +83,7 @@ it("commands may be typed", async () => {
     check: ({ x }) => (x < 0 ? "it is negative" : null),
     apply: (db, { x }) => x + Number(db.prepare("INSERT INTO t VALUES (?)").run(x).changes),
   });
-  await using server = await startServer({ ...shop.optionsOf("n1"), machine });
+  await using server = await startServer({ ...shop.optionsOf("n1"), machine, create: true });
   await server.ready();
   expect(await server.propose({ x: 2 })).toBe(3);
   await expect(server.propose({ x: -1 })).rejects.toThrow("negative");

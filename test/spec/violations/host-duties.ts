@@ -21,8 +21,8 @@ export const HOST_DUTIES: readonly Duty[] = [
     full: [
       edit(
         "takes no lock on its directory",
-        ["shell/storage/database.ts", "        PRAGMA locking_mode = EXCLUSIVE;\n", ""],
-        ["shell/storage/process.ci.test.ts", "has it"],
+        ["shell/storage/database.ts", "flock(directory) ?? inUse(path)", "() => {}"],
+        ["shell/storage/lock.ci.test.ts", "stays locked after a copy"],
       ),
     ],
     portable: [
