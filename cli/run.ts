@@ -102,7 +102,9 @@ const presenter: CliOutput.Presenter = {
   present: (event) => {
     if (event._tag === "InvalidInvocation") {
       const command = event.commandPath.join(" ");
-      const messages = event.errors.map(({ message }) => `${command}: ${message}\n`).join("");
+      const messages = usageMessages(event.errors)
+        .map((it) => `${command}: ${it}\n`)
+        .join("");
       return print(process.stderr, `${messages}Try "${command} --help".\n`);
     }
     if (event._tag === "Version") return print(process.stdout, `${event.name} ${event.version}\n`);
@@ -112,6 +114,21 @@ const presenter: CliOutput.Presenter = {
     return print(process.stdout, `${text}\n\n${exitCodesHelp(subcommand)}\n`);
   },
 };
+
+/**
+ * After its first error, the parser takes the value of a flag for further flags, a subcommand or an
+ * argument. That value may be a secret, so the only later errors to show are those that quote none.
+ */
+function usageMessages(errors: readonly CliError.CliError[]): readonly string[] {
+  const shown = errors.filter(({ _tag }, at) => at === 0 || _tag.startsWith("Missing"));
+  return shown.map((error) => {
+    if (error._tag !== "UnrecognizedOption") return printableMessage(error.message);
+    // A flag and its value may have been quoted as one word.
+    return printableMessage(
+      error.message.replace(error.option, (it) => it.replace(/[\s:].*/s, "")),
+    );
+  });
+}
 
 function print(stream: NodeJS.WriteStream, text: string): Effect.Effect<void> {
   return Effect.sync(() => void stream.write(text));

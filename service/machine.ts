@@ -1,5 +1,6 @@
 /** The state machine of the service: keys and values, client sessions, and an address book. */
 import type { StateMachine } from "../state-machine/index.ts";
+import { withChecksums } from "./machines/checksums.ts";
 import { type ClusterResponse, type ClusterState, clusterMachine } from "./machines/cluster.ts";
 import {
   type KeyValueResponse,
@@ -13,5 +14,5 @@ const MAX_SESSIONS = 10_000;
 export function serviceMachine(
   keys: StateMachine<KeyValueState, KeyValueResponse> = keyValueMachine(),
 ): StateMachine<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>> {
-  return clusterMachine(keys, { maxSessions: MAX_SESSIONS });
+  return withChecksums(clusterMachine(keys, { maxSessions: MAX_SESSIONS }));
 }

@@ -1,7 +1,7 @@
 /** The file of the unbounded check's certificate. */
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import { UsageError } from "../common/exit-codes.ts";
-import { readUserFile, writeUserFile } from "../common/user-files.ts";
+import { readUserFile, writePublicFile } from "../common/user-files.ts";
 
 const MAX_CERTIFICATE_BYTES = 2 ** 28;
 
@@ -21,6 +21,6 @@ export function saveCertificate(
 ): readonly string[] {
   if (file === null) return [];
   if (certificate === null) return [`There is no certificate: ${file} was not written.`];
-  writeUserFile(file, `${JSON.stringify(certificate)}\n`);
+  writePublicFile(file, `${JSON.stringify(certificate)}\n`);
   return [`Saved to ${file}. To check it without the search: --verify-certificate ${file}`];
 }

@@ -138,7 +138,7 @@ export class CheckpointFile implements Checkpoint {
     try {
       if (this.target === -1) {
         this.onWrite();
-        this.target = openSync(this.part, "w");
+        this.target = openSync(this.part, "w", 0o600);
         writeSync(this.target, MAGIC);
         this.put(Buffer.from(JSON.stringify(this.parameters)));
       }

@@ -9,13 +9,14 @@ import {
   type PromiseClient,
   Unknown,
 } from "../../service/client/index.ts";
+import { EXPECTED_OF_TOKEN, isHeaderValue } from "../../service/client/send.ts";
 import { validateAuthority } from "../../shell/transport/certificates.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { limitFlag, switchFlag, textFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
 import { LOCAL_PORT, LOCAL_SERVERS, localUrls } from "../common/local-cluster.ts";
 import { paint, printLines } from "../common/terminal.ts";
-import { readUserFile } from "../common/user-files.ts";
+import { readSecretFile } from "../common/user-files.ts";
 
 const clientFlags = {
   endpoints: textFlag(
@@ -29,6 +30,11 @@ const clientFlags = {
     "The file with the bearer token (or give the token in QUORATE_TOKEN)",
   ),
   ca: textFlag("ca", "FILE", "The authority that signed the servers' certificates (QUORATE_CA)"),
+  proxyEncrypts: switchFlag(
+    "proxy-encrypts",
+    "Send the token over plain HTTP beyond loopback, because a proxy encrypts the traffic " +
+      "(QUORATE_PROXY_ENCRYPTS=true)",
+  ),
   deadline: limitFlag("deadline", "SECONDS", "Give up after this time (default: 10)"),
   json: switchFlag("json", "Print the result as JSON"),
 };
@@ -62,10 +68,10 @@ function endpointsOf(input: ClientInput): string | null {
 function optionsOf(input: ClientInput): ClientOptions {
   const endpoints = endpointsOf(input);
   const { tokenFile: file } = input;
-  const token = file === undefined ? process.env["QUORATE_TOKEN"] : readUserFile(file).trim();
-  if (token !== undefined && /[^\t -~\x80-\xff]/.test(token)) {
-    const what = "expected one line, of characters that an HTTP header can hold";
-    throw new UsageError(`${file ?? "QUORATE_TOKEN"}: ${what}`);
+  const token =
+    file === undefined ? process.env["QUORATE_TOKEN"] : readSecretFile(file, "--token-file").trim();
+  if (token !== undefined && !isHeaderValue(token)) {
+    throw new UsageError(`${file ?? "QUORATE_TOKEN"}: ${EXPECTED_OF_TOKEN}`);
   }
   const ca = input.ca ?? process.env["QUORATE_CA"];
   return {
@@ -74,6 +80,7 @@ function optionsOf(input: ClientInput): ClientOptions {
         ? localUrls(LOCAL_SERVERS, LOCAL_PORT)
         : endpoints.split(",").map((url) => url.trim()),
     deadline: Math.ceil((input.deadline ?? 10) * 1000),
+    proxyEncrypts: input.proxyEncrypts || process.env["QUORATE_PROXY_ENCRYPTS"] === "true",
     ...(token === undefined ? {} : { token }),
     ...(ca === undefined ? {} : { ca: authorityIn(ca, input.ca ? "--ca" : "QUORATE_CA") }),
   };
@@ -81,7 +88,7 @@ function optionsOf(input: ClientInput): ClientOptions {
 
 /** Reads an authority's certificate. Node would accept any file, and then trust nobody. */
 function authorityIn(file: string, namedBy: string): string {
-  const ca = readUserFile(file, namedBy);
+  const ca = readSecretFile(file, namedBy);
   const error = validateAuthority(ca);
   if (error !== null) throw new UsageError(`${namedBy}: ${file}: ${error}`);
   return ca;

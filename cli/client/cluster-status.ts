@@ -5,6 +5,7 @@
 
 import { Failed, type PromiseClient, Unknown } from "../../service/client/index.ts";
 import { memberIds } from "../../shell/driver/request-batcher.ts";
+import { UsageError } from "../common/exit-codes.ts";
 import type { ClientContext } from "./client-command.ts";
 
 type Status = Awaited<ReturnType<PromiseClient["status"]>>;
@@ -53,7 +54,7 @@ async function askAll({ endpoints, clientOf }: ClientContext): Promise<readonly 
   const visit = async (url: string): Promise<void> => {
     if (answers.has(url)) return;
     answers.set(url, null);
-    const answer = await ask(url, clientOf(url));
+    const answer = await ask(url, clientOf);
     answers.set(url, answer);
     const others = (answer.view?.members.addresses ?? []).map(({ client }) => originOf(client));
     // A token never goes from https to http.
@@ -66,11 +67,15 @@ async function askAll({ endpoints, clientOf }: ClientContext): Promise<readonly 
 
 const originOf = (url: string): string => URL.parse(url)?.origin ?? url;
 
-async function ask(url: string, client: PromiseClient): Promise<Answer> {
+async function ask(url: string, clientOf: ClientContext["clientOf"]): Promise<Answer> {
   try {
+    const client = clientOf(url);
     const [status, members] = await Promise.all([client.status(), client.members.list()]);
     return { url, view: { status, members } };
   } catch (error) {
+    // A member has a URL to which the token must not go.
+    if (error instanceof UsageError)
+      return { url, view: null, fault: { code: "untrusted", message: error.message } };
     if (!(error instanceof Failed || error instanceof Unknown)) throw error;
     const code = error instanceof Failed ? error.code : "no-answer";
     return { url, view: null, fault: { code, message: error.message } };

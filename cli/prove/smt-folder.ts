@@ -35,7 +35,7 @@ export function exportTo(folder: string, subject: string): (result: CaseResult) 
   const cases: Listed[] = [];
   const writeIndex = (): void =>
     writeFileSync(join(folder, INDEX), JSON.stringify({ subject, cases }, null, 2));
-  writing(() => makeDirectory(folder));
+  writing(() => makeDirectory(folder, 0o777));
   writing(writeIndex);
   return ({ title, verdict, conditions, script }) =>
     writing(() => {

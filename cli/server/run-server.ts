@@ -10,7 +10,6 @@ import { successorOf } from "../../shell/embed/step-down.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../../shell/interfaces/log.ts";
 import { tagged } from "../../shell/participation/codes.ts";
 import { diagnose } from "../../shell/storage/errors.ts";
-import { isLoopback } from "../../shell/transport/index.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { onInterruption } from "../common/interrupt.ts";
 import type { ServeSettings } from "./serve-settings.ts";
@@ -58,7 +57,6 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
     url,
     peer,
   });
-  warnOfPlainTokens(options.api, log);
   process.send?.("ready");
   hangUp?.begin();
   const end = await Promise.race([Effect.runPromise(failed), ending.promise]);
@@ -71,13 +69,6 @@ export async function runServer(settings: ServeSettings, logger: Logger): Promis
   if (typeof end === "string") log("info", "stopped", "has stopped");
   done(interruption, hangUp);
   return typeof end === "string" ? EXIT.ok : EXIT.failed;
-}
-
-/** It is no error, because a proxy or the network may encrypt. */
-export function warnOfPlainTokens(api: ServeSettings["options"]["api"], log: LogFunction): void {
-  if (api.tls || !api.tokens?.length || isLoopback(api.listen.host)) return;
-  const what = `takes tokens without TLS at ${api.listen.host}, so the network can read them`;
-  log("warn", "plain-tokens", `${what}: give --client-cert and --client-key`);
 }
 
 /** Reads certificates and tokens again. If one cannot be used, all old ones stay. */

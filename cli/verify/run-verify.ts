@@ -7,7 +7,7 @@ import type { Conclusion, Session } from "../common/conclusion.ts";
 import { EXIT, UsageError } from "../common/exit-codes.ts";
 import { duration } from "../common/progress.ts";
 import { canRewrite, rewrite } from "../common/terminal.ts";
-import { assertWritable, writeUserFile } from "../common/user-files.ts";
+import { assertWritable, writePublicFile } from "../common/user-files.ts";
 import { reportPage } from "./html-report.ts";
 import { LINKS } from "./links.ts";
 import { type OwnKernel, ownKernelOf } from "./own-kernel.ts";
@@ -35,7 +35,7 @@ export interface Settings extends Session {
 function prepared(folder: string, names: readonly string[]): readonly string[] {
   const files = names.map((name) => join(folder, name));
   try {
-    makeDirectory(folder);
+    makeDirectory(folder, 0o777);
     for (const file of files) rmSync(file, { force: true });
   } catch (error) {
     throw new UsageError(`cannot write to ${folder}: ${(error as Error).message}`);
@@ -127,8 +127,8 @@ async function assertUnchanged({ hashes }: Subject, kernel: OwnKernel | undefine
 
 function publish(report: Report, files: readonly string[]): Conclusion {
   const [json, page] = files;
-  if (json !== undefined) writeUserFile(json, `${JSON.stringify(report, null, 2)}\n`);
-  if (page !== undefined) writeUserFile(page, reportPage(report));
+  if (json !== undefined) writePublicFile(json, `${JSON.stringify(report, null, 2)}\n`);
+  if (page !== undefined) writePublicFile(page, reportPage(report));
   const saved = page === undefined ? "To save a report, add --out DIR." : `Saved ${page}, ${json}`;
   return {
     exitCode: EXIT_CODES[report.verdict],
@@ -158,7 +158,7 @@ export async function runShard(plan: Plan, shard: Shard, settings: Settings): Pr
   const [file] = prepared(out, [`shard-${index}-of-${count}.json`]) as [string];
   const { run } = await runOf(plan, shard, out, settings);
   const text = shardText(run);
-  writeUserFile(file, text);
+  writePublicFile(file, text);
   const problems = run.parts.filter(({ result }) => result !== "passed");
   const verdict = `Shard ${index}/${count}: ${tallyOf(run.parts) || "no parts"}`;
   return {

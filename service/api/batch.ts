@@ -54,11 +54,6 @@ export function resultOf(context: ApiContext, outcome: Written | Problem): Resul
 
 /** Proposes all commands, and answers when each has its outcome. */
 export function batch(context: ApiContext, request: ApiRequest): Answer<Results> {
-  // Its sender would take the batch for one that is safe to send again.
-  if (request.idempotencyKey !== undefined) {
-    const detail = "Idempotency-Key: a batch takes none; give each command an idempotencyKey";
-    return Effect.fail(new Problem({ code: "malformed", detail }));
-  }
   const commands = commandsIn(request.body);
   if (commands instanceof Problem) return Effect.fail(commands);
   const { server, dataLimit } = context;

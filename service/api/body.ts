@@ -1,5 +1,6 @@
 /** Reads the body of a request, which must be JSON of limited length. */
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { jsonErrorText } from "../../lib/text/secrets.ts";
 import { Problem } from "./problem.ts";
 
 const JSON_TYPE = "application/json";
@@ -70,8 +71,43 @@ const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 function parsed(bytes: Buffer): unknown {
   try {
-    return JSON.parse(utf8.decode(bytes));
+    const text = utf8.decode(bytes);
+    const value: unknown = JSON.parse(text);
+    // Of two fields with one name, such as two conditions, the parser drops the first.
+    if (fieldsInValue(value) === fieldsInText(text)) return value;
+    return new Problem({ code: "malformed", detail: "body: the name of a field comes twice" });
   } catch (error) {
-    return new Problem({ code: "malformed", detail: `body: ${(error as Error).message}` });
+    return new Problem({ code: "malformed", detail: `body: ${jsonErrorText(error)}` });
   }
+}
+
+/** In valid JSON, each colon outside a string belongs to one field. */
+function fieldsInText(json: string): number {
+  let count = 0;
+  for (let at = 0; at < json.length; at++) {
+    if (json[at] === ":") count++;
+    else if (json[at] === '"') at = endOfString(json, at);
+  }
+  return count;
+}
+
+function endOfString(json: string, start: number): number {
+  for (let end = json.indexOf('"', start + 1); ; end = json.indexOf('"', end + 1)) {
+    let backslashes = 0;
+    while (json[end - backslashes - 1] === "\\") backslashes++;
+    if (backslashes % 2 === 0) return end;
+  }
+}
+
+/** Without recursion, because a body can be nested deeper than the stack. */
+function fieldsInValue(value: unknown): number {
+  let count = 0;
+  for (const open = [value]; open.length > 0; ) {
+    const next = open.pop();
+    if (typeof next !== "object" || next === null) continue;
+    const children = Object.values(next);
+    if (!Array.isArray(next)) count += children.length;
+    for (const child of children) if (typeof child === "object") open.push(child);
+  }
+  return count;
 }

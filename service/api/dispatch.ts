@@ -11,10 +11,11 @@ import { bodyBytes, hasBody, isSending, readBody } from "./body.ts";
 import type { ClientQuota } from "./client-quota.ts";
 import { PAGE_POLICY } from "./cluster-page.ts";
 import { type Connections, endIfUnread, type Turn } from "./connections.ts";
+import { checkFields, checkHeaders, type Fields } from "./fields.ts";
 import { type ApiContext, type ApiRequest, explained } from "./handler.ts";
 import type { LargeWrites } from "./large-writes.ts";
 import { LEADER_HEADER, LONGEST_WAIT_MS, type Operation, operations } from "./operations.ts";
-import { PROBLEMS, Problem, problemDetails, problemIn, truncated } from "./problem.ts";
+import { PROBLEMS, Problem, problemDetails, problemIn } from "./problem.ts";
 import type { TakeToken } from "./rate-limit.ts";
 import { find, type Match } from "./router.ts";
 
@@ -97,12 +98,18 @@ function handle(
   if (refusal !== null || match instanceof Problem) {
     return refuse(options, response, refusal ?? (match as Problem));
   }
-  readBody(request, response, maxBodyBytes, turn.schedule, (body, bytes = 0) => {
-    const fields = body instanceof Problem ? body : fieldsOf(match.operation, body);
-    if (fields instanceof Problem) return refuse(options, response, fields);
+  readBody(request, response, maxBodyBytes, turn.schedule, (body = {}, bytes = 0) => {
+    if (body instanceof Problem) return refuse(options, response, body);
+    const fields: Fields = {
+      query: new URLSearchParams(search),
+      body: body as Fields["body"],
+      idempotencyKey: request.headers["idempotency-key"]?.toString(),
+    };
+    const unread = checkHeaders(match.operation, request) ?? checkFields(match.operation, fields);
+    if (unread !== null) return refuse(options, response, unread);
     const paced = bytes > SMALL ? asLarge(options, turn, match, bytes) : match;
     const served = match.operation === BATCH ? asBatch(options, turn, request, paced) : paced;
-    serve(options, turn, served, new URLSearchParams(search), fields, response);
+    serve(options, turn, served, fields, response);
   });
 }
 
@@ -155,28 +162,6 @@ function refuse(options: DispatchOptions, response: ServerResponse, problem: Pro
 function pathOf(url: string): readonly [path: string, search: string] {
   const at = url.indexOf("?");
   return at < 0 ? [url, ""] : [url.slice(0, at), url.slice(at + 1)];
-}
-
-/**
- * The fields of a body. A problem if it is not an object, or has a field that is not known.
- * Nothing that is nested gets further than this, except a batch, which `limited` checks.
- */
-function fieldsOf(operation: Operation, body: unknown = {}): ApiRequest["body"] | Problem {
-  const { body: known } = operation;
-  if (known === undefined) return {};
-  const malformed = (detail: string): Problem => new Problem({ code: "malformed", detail });
-  if (typeof body !== "object" || body === null || Array.isArray(body)) {
-    return malformed("body: expected an object");
-  }
-  for (const [name, value] of Object.entries(body)) {
-    if (!Object.hasOwn(known.fields, name)) {
-      return malformed(`body: ${JSON.stringify(truncated(name, 40))}: no such field`);
-    }
-    if (typeof value === "object" && value !== null && operation !== BATCH) {
-      return malformed(`${name}: expected a single value, got a list or an object`);
-    }
-  }
-  return body as ApiRequest["body"];
 }
 
 const ON_KEYS: ReadonlySet<Operation> = new Set(Object.values(operations.keys));
@@ -256,13 +241,11 @@ function serve(
   options: DispatchOptions,
   turn: Turn,
   { operation, handler, params }: Match,
-  query: URLSearchParams,
-  body: ApiRequest["body"],
+  { query, body, idempotencyKey }: Fields,
   response: ServerResponse,
 ): void {
   const { context, timeout } = options;
   const { req: request } = response;
-  const idempotencyKey = request.headers["idempotency-key"]?.toString();
   const limit = operation.role === "admin" ? ADMIN_TIMEOUT : timeout;
   const wait = waitOf(request) ?? Infinity;
   // Programs poll this route, so it waits only if they ask for that.
@@ -359,6 +342,7 @@ function answerProblem(
   const kind: { readonly status: number; readonly retryAfter?: number } = PROBLEMS[problem.code];
   const retryAfter = problem.retryAfter ?? kind.retryAfter;
   if (retryAfter !== undefined) response.setHeader("retry-after", retryAfter);
+  if (problem.allow !== undefined) response.setHeader("allow", problem.allow);
   if (kind.status === 401) response.setHeader("www-authenticate", "Bearer");
   response.writeHead(kind.status, {
     "content-type": "application/problem+json",

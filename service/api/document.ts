@@ -51,7 +51,9 @@ function problemResponses(): object {
   const content = { "application/problem+json": { schema: schemaOf(ProblemDetails) } };
   return Object.fromEntries(
     [...FAILURES].map(([status, problems]) => {
-      const description = problems.map(([code, { title }]) => `\`${code}\`: ${title}.`).join(" ");
+      const description = problems
+        .map(([code, { meaning }]) => `\`${code}\`: ${meaning}.`)
+        .join(" ");
       return [status, { description, content }];
     }),
   );

@@ -15,6 +15,7 @@ import { nameOf } from "../../shell/participation/names.ts";
 import { askLeader, leaderToAsk } from "../../shell/runtime/forwarding.ts";
 import { limited } from "./batch.ts";
 import type { ClientQuota } from "./client-quota.ts";
+import { checkFields } from "./fields.ts";
 import {
   type Answer,
   type ApiContext,
@@ -185,7 +186,9 @@ function answered(
     progressAfter: patience,
     query: new URLSearchParams(query),
   };
-  return Effect.exit(handler(context, request)).pipe(
+  // The follower may run another release, which checks less or knows more fields.
+  const unread = checkFields(operation, request);
+  return Effect.exit(unread === null ? handler(context, request) : Effect.fail(unread)).pipe(
     Effect.map((exit) => answerTo(exit, operation)),
     Effect.timeoutOrElse({ duration: rest.timeout, orElse: () => Effect.succeed(late) }),
   );

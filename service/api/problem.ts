@@ -6,9 +6,12 @@ import type { Refused, RequestError } from "../../shell/interfaces/server.ts";
 import { withCommands } from "./advice.ts";
 import type { Operation, ProblemDetails } from "./operations.ts";
 
+// An import would read each export, and so load all of undici.
+const { STATUS_CODES } = process.getBuiltinModule("node:http");
+
 interface ProblemKind {
   readonly status: number;
-  readonly title: string;
+  readonly meaning: string;
   /** Seconds until a retry makes sense; absent if it does not. */
   readonly retryAfter?: number;
 }
@@ -18,40 +21,41 @@ interface ProblemKind {
  * `outcome-unknown` and `internal`: then the request may have taken effect, or still may.
  */
 export const PROBLEMS = {
-  malformed: { status: 400, title: "The request is malformed" },
-  "lease-unavailable": { status: 400, title: "The servers run without leases" },
-  unauthorized: { status: 401, title: "A valid bearer token is needed" },
-  forbidden: { status: 403, title: "The token's role does not allow this" },
-  "not-found": { status: 404, title: "Not found" },
-  "unknown-session": { status: 404, title: "The session was never opened" },
-  "method-not-allowed": { status: 405, title: "The path does not take this method" },
-  conflict: { status: 409, title: "The key is not as expected" },
-  "stale-session": { status: 409, title: "The session has a later command already" },
-  "change-in-progress": { status: 409, title: "Another change of the members is in progress" },
-  unchanged: { status: 409, title: "These are the members already" },
-  silent: { status: 409, title: "Servers that must agree have not answered lately" },
-  "not-caught-up": { status: 409, title: "The learner lacks committed entries" },
-  "already-leader": { status: 409, title: "The server is the leader already" },
-  "not-a-voter": { status: 409, title: "The server is not a voter" },
-  "session-expired": { status: 410, title: "The session expired" },
-  "too-large": { status: 413, title: "The request or the command is too large" },
-  "unsupported-media-type": { status: 415, title: "The body must be application/json" },
-  "rate-limited": { status: 429, title: "Too many requests", retryAfter: 1 },
+  malformed: { status: 400, meaning: "The request is malformed" },
+  "lease-unavailable": { status: 400, meaning: "The servers run without leases" },
+  unauthorized: { status: 401, meaning: "A valid bearer token is needed" },
+  forbidden: { status: 403, meaning: "The token's role does not allow this" },
+  "not-found": { status: 404, meaning: "Not found" },
+  "unknown-session": { status: 404, meaning: "The session was never opened" },
+  "method-not-allowed": { status: 405, meaning: "The path does not take this method" },
+  conflict: { status: 409, meaning: "The key is not as expected" },
+  "stale-session": { status: 409, meaning: "The session has a later command already" },
+  "change-in-progress": { status: 409, meaning: "Another change of the members is in progress" },
+  unchanged: { status: 409, meaning: "These are the members already" },
+  silent: { status: 409, meaning: "Servers that must agree have not answered lately" },
+  "not-caught-up": { status: 409, meaning: "The learner lacks committed entries" },
+  "already-leader": { status: 409, meaning: "The server is the leader already" },
+  "not-a-voter": { status: 409, meaning: "The server is not a voter" },
+  "session-expired": { status: 410, meaning: "The session expired" },
+  "too-large": { status: 413, meaning: "The request or the command is too large" },
+  "unsupported-media-type": { status: 415, meaning: "The body must be application/json" },
+  "idempotency-key-reused": { status: 422, meaning: "Another write has used this Idempotency-Key" },
+  "rate-limited": { status: 429, meaning: "Too many requests", retryAfter: 1 },
   // Not 421: fetch then asks the same server a second time by itself.
-  "not-leader": { status: 503, title: "No leader can be reached from here", retryAfter: 1 },
-  overloaded: { status: 503, title: "The server is overloaded", retryAfter: 1 },
-  transferring: { status: 503, title: "Leadership is being handed over", retryAfter: 1 },
-  "not-ready": { status: 503, title: "The server is not ready yet", retryAfter: 1 },
+  "not-leader": { status: 503, meaning: "No leader can be reached from here", retryAfter: 1 },
+  overloaded: { status: 503, meaning: "The server is overloaded", retryAfter: 1 },
+  transferring: { status: 503, meaning: "Leadership is being handed over", retryAfter: 1 },
+  "not-ready": { status: 503, meaning: "The server is not ready yet", retryAfter: 1 },
   "leader-lost": {
     status: 503,
-    title: "The leader was lost before it answered",
+    meaning: "The leader was lost before it answered",
     retryAfter: 1,
   },
-  stopped: { status: 503, title: "The server takes no part in the cluster" },
-  "timed-out": { status: 504, title: "The read was not answered in time" },
-  "outcome-unknown": { status: 504, title: "The request may have taken effect, or still may" },
-  "data-limit": { status: 507, title: "The data has reached its size limit" },
-  internal: { status: 500, title: "The server has a bug" },
+  stopped: { status: 503, meaning: "The server takes no part in the cluster" },
+  "timed-out": { status: 504, meaning: "The read was not answered in time" },
+  "outcome-unknown": { status: 504, meaning: "The request may have taken effect, or still may" },
+  "data-limit": { status: 507, meaning: "The data has reached its size limit" },
+  internal: { status: 500, meaning: "The server has a bug" },
 } as const satisfies Readonly<Record<string, ProblemKind>>;
 
 export type ProblemCode = keyof typeof PROBLEMS;
@@ -68,6 +72,8 @@ export class Problem extends Schema.TaggedError<Problem>()("Problem", {
   detail: Schema.String,
   /** Seconds until a retry makes sense, if not as for all problems of this code. */
   retryAfter: Schema.optionalKey(Schema.Number),
+  /** For `method-not-allowed`: the value of the header `Allow`. */
+  allow: Schema.optionalKey(Schema.String),
 }) {}
 
 const CODES = {
@@ -123,7 +129,9 @@ export function problemDetails(
 ): typeof ProblemDetails.Type {
   const { code } = problem;
   const detail = truncated(withCommands(problem.detail), MAX_DETAIL);
-  const { status, title } = PROBLEMS[code];
+  const { status } = PROBLEMS[code];
+  // With the type "about:blank", the title is the phrase of the status (RFC 9457, §4.2.1).
+  const title = STATUS_CODES[status] as string;
   const hint = code === "not-leader" ? { leader } : {};
   return { type: "about:blank", status, title, detail, code, ...hint };
 }

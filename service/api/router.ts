@@ -73,7 +73,7 @@ export function find(asked: string, path: string): Match | Problem {
     .map(({ operation }) => (operation.method === "GET" ? "GET, HEAD" : operation.method))
     .join(", ");
   const detail = `${path} takes ${allowed}, not ${asked}`;
-  return new Problem({ code: "method-not-allowed", detail });
+  return new Problem({ code: "method-not-allowed", detail, allow: allowed });
 }
 
 function fits({ parts, names }: Route, given: readonly string[]): boolean {

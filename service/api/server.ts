@@ -82,6 +82,8 @@ export interface ApiOptions {
   readonly tokens?: readonly Token[];
   /** Allows other addresses without tokens. */
   readonly allowOpen?: boolean;
+  /** Allows tokens without `tls` beyond loopback, because a proxy encrypts the traffic. */
+  readonly proxyEncrypts?: boolean;
   /**
    * Names that clients may call this server by if there are no tokens, beside its own addresses and
    * those of loopback.
@@ -135,6 +137,13 @@ const SHARED = { exclusive: false };
 const cannotListen = ({ message, code }: NodeJS.ErrnoException): ApiError =>
   new ApiError({ message, code: "cannot-start", systemCode: code });
 
+/** Why the network could read tokens that are sent to this API; null if it could not. */
+function exposureOf({ listen, tls, proxyEncrypts }: Omit<ApiOptions, "server">): string | null {
+  if (tls !== undefined || proxyEncrypts === true || isLoopback(listen.host)) return null;
+  const ask = "give tls, or proxyEncrypts if a proxy encrypts the traffic";
+  return `${listen.host}: the network could read the tokens: ${ask}`;
+}
+
 const checkOptions = Effect.fnUntraced(function* (options: Omit<ApiOptions, "server">) {
   const { host } = options.listen;
   const tokens = options.tokens ?? [];
@@ -142,6 +151,8 @@ const checkOptions = Effect.fnUntraced(function* (options: Omit<ApiOptions, "ser
     const why = "without tokens everybody could do everything";
     return yield* new ApiError({ message: `${host}: ${why}: give tokens, or allow it` });
   }
+  const exposure = tokens.length === 0 ? null : exposureOf(options);
+  if (exposure !== null) return yield* new ApiError({ message: exposure });
   makeAuthorize(tokens);
   if (options.limits?.rate) makeRateLimit(options.limits.rate);
   yield* Effect.try({
@@ -162,7 +173,7 @@ export function checkApi(
 
 /**
  * Serves the API until the scope closes. Fails if it cannot listen, or if others could use it
- * without tokens. Throws RangeError for bad tokens and limits.
+ * without tokens or read them. Throws RangeError for bad tokens and limits.
  */
 export function serveApi(options: OwnOptions): Effect.Effect<ServedApi, ApiError, Scope.Scope> {
   return Effect.gen(function* () {
@@ -195,6 +206,8 @@ export function serveApi(options: OwnOptions): Effect.Effect<ServedApi, ApiError
       readyCertificate: (tls) => readyCertificate(http, tls),
       replaceTokens: (others) => {
         if (others.length === 0) throw new RangeError("tokens: expected at least one");
+        const exposure = exposureOf(options);
+        if (exposure !== null) throw new RangeError(exposure);
         authorize = makeAuthorize(others);
       },
     };

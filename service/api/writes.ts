@@ -62,6 +62,11 @@ export function writtenIn(response: ClusterResponse<KeyValueResponse>): Written 
     const code = REFUSALS[response.reason] as ProblemCode;
     return new Problem({ code, detail: response.detail });
   }
+  if (response.kind === "reused") {
+    const detail =
+      "Idempotency-Key: another write has used it; raise its number for each new write";
+    return new Problem({ code: "idempotency-key-reused", detail });
+  }
   if (response.kind !== "answered") return unexpected(response);
   const { kind, ...fields } = response.response;
   if (response.response.kind === "conflict" || response.response.kind === "malformed") {

@@ -13,13 +13,16 @@ import { call } from "./call.ts";
 import { Endpoints } from "./endpoints.ts";
 import { Failover } from "./failover.ts";
 import { Failed, type Repeat, Unknown } from "./outcome.ts";
-import { makeSend, type Outgoing, type Send } from "./send.ts";
+import { EXPECTED_OF_TOKEN, isHeaderValue, makeSend, type Outgoing, type Send } from "./send.ts";
 
 /** The options of a client. */
 export interface ClientOptions {
   /** URLs of servers, without a path. One is enough while it runs. */
   readonly endpoints: readonly string[];
+  /** The client sends it only over https, or to a loopback address. */
   readonly token?: string;
+  /** Sends the token over plain HTTP to any address, because a proxy encrypts the traffic. */
+  readonly proxyEncrypts?: boolean;
   /** The authority that must have signed the servers' certificates, as PEM. */
   readonly ca?: string;
   /** Milliseconds for a call; 10,000. The wait of a write for a free session does not count. */
@@ -109,7 +112,7 @@ export interface Client {
   readonly backup: () => Outcome<string>;
 }
 
-/** A client, until the scope closes. Throws RangeError for bad endpoints. */
+/** A client, until the scope closes. Throws RangeError for bad endpoints, or a bad token. */
 export function makeClient(options: ClientOptions): Effect.Effect<Client, never, Scope.Scope> {
   return Effect.map(makeSend(options), (send) =>
     clientOver(options.batches === false ? send : inBatches(send), options),
@@ -129,7 +132,8 @@ type Given<O extends Operation> = {
 /** A client that sends by `send`. */
 export function clientOver(send: Send, options: ClientOptions): Client {
   const { deadline = 10_000, attemptTimeout = 3000, maxSessions, retry = true } = options;
-  const endpoints = new Endpoints(options.endpoints);
+  if (!isHeaderValue(options.token ?? "")) throw new RangeError(`token: ${EXPECTED_OF_TOKEN}`);
+  const endpoints = new Endpoints(options.endpoints, options);
   const failover = retry ? new Failover(send, endpoints, attemptTimeout, deadline) : null;
   /** Asks for an operation; `more` goes with the request. */
   const ask = <O extends Operation>(
@@ -155,7 +159,7 @@ export function clientOver(send: Send, options: ClientOptions): Client {
   const size = { least: maxSessions ?? 32, most: maxSessions ?? 256 };
   const withSession = makeSessionPool<Failed | Unknown>(openSession, size, isExpired);
   /** Asks for a command: in a session, unless the client does without. */
-  const write = <O extends Operation>(operation: O, given: Given<O>): Outcome<AnswerTo<O>> =>
+  const write: Write = (operation, given) =>
     options.sessions === false
       ? ask(operation, given, "harmful")
       : withSession((client, sequence) =>
@@ -179,11 +183,7 @@ export function clientOver(send: Send, options: ClientOptions): Client {
           () => Effect.succeed(null),
         ),
       ),
-    put: (key, value) => write(keys.put, { params: { key }, body: { value } }),
-    delete: (key) => write(keys.delete, { params: { key } }),
-    compareAndSet: (key, value, expectation) =>
-      write(keys.put, { params: { key }, body: { value, ...expectation } }),
-    increment: (key, by = 1) => write(keys.increment, { params: { key }, body: { by } }),
+    ...writesOver(write),
     list: (query = {}) => ask(keys.list, { query }),
     status: () => ask(cluster.status, {}),
     members,
@@ -194,6 +194,32 @@ export function clientOver(send: Send, options: ClientOptions): Client {
     snapshot: () => ask(cluster.snapshot, {}),
     backup: () => Effect.map(ask(cluster.backup, {}), (it) => it as string),
   };
+}
+
+type Write = <O extends Operation>(operation: O, given: Given<O>) => Outcome<AnswerTo<O>>;
+
+/** The writes of keys. Each refuses a condition that it would drop: not every caller has types. */
+function writesOver(write: Write): Pick<Client, "put" | "delete" | "increment" | "compareAndSet"> {
+  const refuse = (message: string) => Effect.fail(new Failed({ code: "malformed", message }));
+  const refusalOf = (more?: unknown) =>
+    hasCondition(more) ? refuse("only compareAndSet takes a condition") : null;
+  return {
+    put: (key, value, ...more) =>
+      refusalOf(...more) ?? write(keys.put, { params: { key }, body: { value } }),
+    delete: (key, ...more) => refusalOf(...more) ?? write(keys.delete, { params: { key } }),
+    increment: (key, by = 1, ...more) =>
+      refusalOf(...more) ?? write(keys.increment, { params: { key }, body: { by } }),
+    compareAndSet: (key, value, expectation) =>
+      hasCondition(expectation)
+        ? write(keys.put, { params: { key }, body: { ...expectation, value } })
+        : refuse("compareAndSet needs expected or expectedRevision; for an absent key, null or 0"),
+  };
+}
+
+/** JSON leaves out a field that is undefined, and a put without a condition always succeeds. */
+function hasCondition(given: unknown): boolean {
+  const { expected, expectedRevision } = { ...(given as object) } as Record<string, unknown>;
+  return expected !== undefined || expectedRevision !== undefined;
 }
 
 const RESUMABLE = new Set<Operation>([

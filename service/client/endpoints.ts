@@ -1,4 +1,11 @@
 /** Chooses the server to ask: the leader if it is known, and no server that failed recently. */
+import { isLoopback } from "../../shell/transport/options.ts";
+
+/** What decides where a client may send its requests. */
+export interface Privacy {
+  readonly token?: string;
+  readonly proxyEncrypts?: boolean;
+}
 
 /** A circuit breaker. It opens after `threshold` failures in a row, for longer each time. */
 interface Circuit {
@@ -16,24 +23,46 @@ export class Endpoints {
   readonly #given: readonly string[];
   /** Of the given servers, and of the leaders that they have named and that have not failed. */
   readonly #circuits = new Map<string, Circuit>();
+  readonly #privacy: Privacy;
   #leader: string | null = null;
   #next = 0;
 
-  /** Throws RangeError if there are none, or if one is not the root URL of an http(s) server. */
-  constructor(urls: readonly string[]) {
+  /**
+   * Throws RangeError if there are none, if one is not the root URL of an http(s) server, or if the
+   * network could read the token. It quotes only an origin, because a URL may have a password.
+   */
+  constructor(urls: readonly string[], privacy: Privacy = {}) {
+    this.#privacy = privacy;
     if (urls.length === 0) throw new RangeError("endpoints: expected at least one URL");
     for (const [at, url] of urls.entries()) {
       const origin = originOf(url);
-      if (origin === null) throw new RangeError(`endpoints[${at}]: ${url} is not an http(s) URL`);
+      if (origin === null) {
+        throw new RangeError(
+          `endpoints[${at}] is not an http(s) URL, such as http://127.0.0.1:8101`,
+        );
+      }
       // Behind a proxy, the root may be another cluster.
       const { pathname, search } = new URL(url);
       if (/[^/]/.test(pathname + search)) {
         const why = `the client would ignore it, and ask ${origin}/`;
-        throw new RangeError(`endpoints[${at}]: ${url} must have no path or query: ${why}`);
+        throw new RangeError(`endpoints[${at}]: a URL must have no path or query: ${why}`);
+      }
+      if (this.#exposesToken(origin)) {
+        const ask =
+          "use https, or proxyEncrypts (--proxy-encrypts) if a proxy encrypts the traffic";
+        throw new RangeError(
+          `endpoints[${at}]: the network could read a token for ${origin}: ${ask}`,
+        );
       }
       this.answered(origin);
     }
     this.#given = this.urls;
+  }
+
+  #exposesToken(origin: string): boolean {
+    const { token, proxyEncrypts } = this.#privacy;
+    if (!token || proxyEncrypts === true || origin.startsWith("https:")) return false;
+    return !isLoopback(new URL(origin).hostname.replace(/^\[|\]$/g, ""));
   }
 
   get urls(): readonly string[] {
@@ -83,7 +112,10 @@ export class Endpoints {
    */
   led(from: string, url: string | null): string | null {
     const origin = url === null ? null : originOf(url);
-    const isSafe = origin !== null && !(from.startsWith("https:") && origin.startsWith("http:"));
+    const isSafe =
+      origin !== null &&
+      !(from.startsWith("https:") && origin.startsWith("http:")) &&
+      !this.#exposesToken(origin);
     this.#leader = isSafe && origin !== from ? origin : null;
     if (this.#leader !== null && !this.#circuits.has(this.#leader)) this.answered(this.#leader);
     return this.#leader;

@@ -43,6 +43,12 @@ export interface SendOptions {
   readonly ca?: string;
 }
 
+export const EXPECTED_OF_TOKEN = "expected one line, of characters that an HTTP header can hold";
+
+export function isHeaderValue(text: string): boolean {
+  return !/[^\t -~\x80-\xff]/.test(text);
+}
+
 /** Makes a `Send` that keeps its connections open until the scope closes. */
 export function makeSend({ token, ca }: SendOptions): Effect.Effect<Send, never, Scope.Scope> {
   const make = Effect.sync(() => ({

@@ -41,7 +41,11 @@ export interface ClusterState<S> {
 }
 
 /** The response to a command. Bare commands have the kind `answered`, too. */
-export type ClusterResponse<R> = SessionResponse<R> | { readonly kind: "addressed" };
+export type ClusterResponse<R> =
+  | SessionResponse<R>
+  | { readonly kind: "addressed" }
+  /** Only from `runService`: the session has run another command under this number. */
+  | { readonly kind: "reused" };
 
 /** The maximum number of servers in the address book. */
 export const maxAddresses = 1000;

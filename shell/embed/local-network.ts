@@ -73,6 +73,7 @@ export class LocalNetwork {
       maxMessageBytes: Number.POSITIVE_INFINITY,
       dialsAddresses: false,
       canonicalAddress: (address) => address,
+      whyNotDial: () => null,
       start: (receiver) => this.attach(id, receiver),
       setPeers: (addresses) => {
         peers = new Map(addresses);

@@ -93,6 +93,8 @@ export interface Link extends PeerRequests {
   readonly dialsAddresses: boolean;
   /** The text that all spellings of one address have in common; null if it is no address. */
   readonly canonicalAddress: (address: string) => string | null;
+  /** Why it will never connect to this address; null if it would. */
+  readonly whyNotDial: (address: string) => string | null;
   /**
    * Listens, and keeps connections to the peers, until the scope closes. Called once. Fails if it
    * cannot listen.

@@ -1,7 +1,8 @@
 /**
  * The bytes of a snapshot. Version 1 is the machine's text in UTF-8. Version 2 has a line with the
  * ledger before it. That line begins with a byte that UTF-8 lacks, so no text is taken for it.
- * Version 3 is the same with `ImageInfo.ahead`, and version 4 with sessions.
+ * Version 3 is the same with `ImageInfo.ahead`, and version 4 with sessions. From version 2 on, the
+ * line may also have the notes of `snapshot-notes.ts`.
  */
 
 import type { LogIndex, Snapshot } from "../../kernel/index.ts";
@@ -11,6 +12,7 @@ import { checksumOf } from "../interfaces/checksum.ts";
 import { haltText, type Restored, versionShortfall } from "../outcomes/apply-entry.ts";
 import { emptyLedger, isLedger, type Ledger } from "../outcomes/ledger.ts";
 import { numbersOf, sessionsOf } from "../outcomes/sessions.ts";
+import { notesOf } from "./snapshot-notes.ts";
 
 const MARK = 0xff;
 /** What has become of the mark in a snapshot that was once stored or sent as text. */
@@ -38,6 +40,7 @@ function nameOf({ ledger, image }: Preamble): string {
 interface Preamble {
   readonly ledger: Ledger;
   readonly image?: ImageInfo | undefined;
+  readonly notes?: unknown;
 }
 
 /**
@@ -49,10 +52,10 @@ function sumOf(said: object): string {
 }
 
 /** The bytes that precede the machine's. */
-export function preambleOf(ledger: Ledger, image?: ImageInfo): Uint8Array {
+export function preambleOf(ledger: Ledger, image?: ImageInfo, notes?: unknown): Uint8Array {
   const { isInSnapshots, version, sessions } = ledger;
   if (!isInSnapshots && version === 0 && !image && !sessions) return new Uint8Array();
-  const said = { ...ledger, sessions: sessions && numbersOf(sessions), image };
+  const said = { ...ledger, sessions: sessions && numbersOf(sessions), image, notes };
   const json = JSON.stringify(image ? { ...said, sum: sumOf(said) } : said);
   const bytes = new TextEncoder().encode(` ${nameOf({ ledger, image })}${json}\n`);
   return bytes.fill(MARK, 0, 1);
@@ -90,7 +93,7 @@ export function restorerOf<S, R>(
   { lastIndex, lastTerm }: Snapshot,
   data: Uint8Array,
 ): () => Restored<S> {
-  const { ledger, image, start } = splitPreamble(data);
+  const { ledger, image, notes, start } = splitPreamble(data);
   if (image) throw new SnapshotError("it is of a stored machine, not one in memory");
   assertVersion(versionOf(machine), ledger);
   const text = textOf(data.subarray(start));
@@ -99,17 +102,22 @@ export function restorerOf<S, R>(
   if (ledger.judge?.hasSessions && lacksSessions && text.startsWith('{"maxSessions":')) {
     throw new SnapshotError("it was written for a machine with sessions, and this one has none");
   }
-  return () => ({ index: lastIndex, term: lastTerm, state: machine.restore(text), ledger });
+  return () => {
+    const bare = machine.restore(text);
+    const state = notesOf(machine)?.read(bare, notes) ?? bare;
+    return { index: lastIndex, term: lastTerm, state, ledger };
+  };
 }
 
 function parsed(line: string): Preamble {
   try {
     const { sum, ...said } = JSON.parse(line.slice(line.indexOf(" "))) as Record<string, unknown>;
-    const { image, sessions, ...rules } = said as { image?: ImageInfo; sessions?: number[] };
+    type Said = Omit<Preamble, "ledger"> & { readonly sessions?: number[] };
+    const { image, sessions, notes, ...rules } = said as Said;
     const ledger = sessions === undefined ? rules : { ...rules, sessions: sessionsOf(sessions) };
     const isWhole = (sum ?? image) === undefined || sum === sumOf(said);
     if (isLedger(ledger) && line.startsWith(nameOf({ ledger, image })) && isWhole)
-      return { ledger, ...(image && { image }) };
+      return { ledger, ...(image && { image }), ...(notes !== undefined && { notes }) };
   } catch {
     // Refused below.
   }

@@ -59,6 +59,8 @@ export function inputErrorOf<S, R>({ link }: MembershipParts<S, R>, change: Chan
     if (isLaterId(value)) return RESERVED_TEXT;
     if (value.length > MAX_CHARS) return `a name has at most ${MAX_CHARS} characters`;
   }
+  const refusal = change.address === undefined ? null : link.whyNotDial(change.address);
+  if (refusal !== null) return `${change.id} at ${change.address}: ${refusal}`;
   const flags = ["learner", "force", "mayShareAddress"] as const;
   const flag = flags.find((it) => typeof change[it] !== "boolean");
   return flag === undefined ? null : `${flag}: expected true or false`;

@@ -6,9 +6,11 @@
 import { constants, DatabaseSync, type StatementSync } from "node:sqlite";
 import { unlessThrows } from "../interfaces/error-message.ts";
 import { localCauseOf } from "../outcomes/shared-failure.ts";
+import { StrictRefusal } from "../outcomes/strictness.ts";
 import { type Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { DATE_FUNCTIONS, replaceDateFunctions } from "./sqlite-clock.ts";
 import { cutAtDrops, reachedBy } from "./sqlite-drops.ts";
+import { LimitsChanged, LimitWatch } from "./sqlite-limits.ts";
 import { type About, changedTable, isPragma, refusalOf, strictRefusalOf } from "./sqlite-rules.ts";
 
 /** These give each server another value. */
@@ -41,6 +43,7 @@ export class SqliteGuard {
   readonly own: OwnConnection;
   readonly #database: DatabaseSync;
   readonly #native: Pick<DatabaseSync, "function" | "setAuthorizer">;
+  readonly #limits: LimitWatch;
   #attempt: Attempt | null = null;
   #compiledFor: string | null = null;
   #isPreparing = false;
@@ -51,6 +54,7 @@ export class SqliteGuard {
 
   constructor(database: DatabaseSync) {
     this.#database = database;
+    this.#limits = new LimitWatch(database);
     this.own = {
       exec: database.exec.bind(database),
       prepare: database.prepare.bind(database),
@@ -78,7 +82,7 @@ export class SqliteGuard {
     running = attempt;
     this.#attempt = attempt;
     try {
-      const result = work(this.#database);
+      const result = this.#watchingLimits(attempt, work);
       if (attempt.fatal !== null) throw attempt.fatal;
       this.#assertInTransaction();
       return result;
@@ -96,6 +100,17 @@ export class SqliteGuard {
       for (const it of attempt.laden.splice(0)) unbind(it);
       // The authorizer must see a kept statement again.
       if (attempt.hasReadDbstat) this.#compiledFor = null;
+    }
+  }
+
+  #watchingLimits<A>(attempt: Attempt, work: (database: DatabaseSync) => A): A {
+    try {
+      return work(this.#database);
+    } finally {
+      const mustRunAgain = this.#database.isOpen && this.#limits.afterRun();
+      // Any other fault comes first: it stops the server, or brings another run itself.
+      if (mustRunAgain && (attempt.fatal === null || attempt.fatal instanceof StrictRefusal))
+        attempt.fatal = new LimitsChanged();
     }
   }
 

@@ -1,8 +1,8 @@
 /** Where the files of a SQLite machine are, and who may read them. */
 
-import { chmodSync, closeSync, existsSync, openSync, realpathSync, statSync } from "node:fs";
+import { closeSync, existsSync, openSync, realpathSync } from "node:fs";
 import type { DatabaseSync } from "node:sqlite";
-import { unlessThrows } from "../interfaces/error-message.ts";
+import { hideFromOthers } from "../storage/files.ts";
 
 /** Makes the database if need be. Gives its real path, beside which SQLite keeps its log. */
 export function privateFile(path: string): string {
@@ -11,14 +11,6 @@ export function privateFile(path: string): string {
   const real = realpathSync.native(path);
   for (const end of ["", "-wal", "-shm"]) hideFromOthers(real + end);
   return real;
-}
-
-/** An existing file may be readable by everybody. */
-function hideFromOthers(path: string): void {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined || stats.isDirectory() || (stats.mode & 0o007) === 0) return;
-  // It may be another user's, or its file system may have no modes.
-  unlessThrows(() => chmodSync(path, stats.mode & 0o700));
 }
 
 let temporaryFolder = "";

@@ -1,6 +1,7 @@
 /** Durable directory creation, replacement of files, fsync of directories, and sizes. */
 import {
   accessSync,
+  chmodSync,
   closeSync,
   constants,
   existsSync,
@@ -24,10 +25,18 @@ import { unlessThrows } from "../interfaces/error-message.ts";
  * may not be durable: `mkdir` does not fsync, and an earlier start may have ended before it did.
  * Throws the system's error.
  */
-export function makeDirectory(path: string, mode = 0o777): void {
+export function makeDirectory(path: string, mode = 0o700): void {
   const directory = resolve(path);
   makeWithParents(directory, mode);
   syncWayTo(directory);
+}
+
+/** An existing file may be readable by everybody. */
+export function hideFromOthers(path: string): void {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined || !stats.isFile() || (stats.mode & 0o007) === 0) return;
+  // It may be another user's, or its file system may have no modes.
+  unlessThrows(() => chmodSync(path, stats.mode & 0o700));
 }
 
 /** Throws the system's error unless files can be made in `path`, once that is made. */

@@ -12,7 +12,7 @@ import { isCode } from "../participation/codes.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, FrameReader, frame, PREAMBLE, readFrames } from "./frames.ts";
-import { parseAddress } from "./options.ts";
+import { parseAddress, whyNotDial } from "./options.ts";
 import type { PeerCheck } from "./peer-check.ts";
 import { pingIntervalMs } from "./pings.ts";
 import {
@@ -67,8 +67,11 @@ export function dial(
     return new TransportError({ message: `${peer} at ${address}: ${why}`, ...codes });
   };
   const target = parseAddress(address);
-  if (target === null)
-    return Effect.suspend(() => Effect.fail(fail("address", "the address is not host:port")));
+  const refusal = whyNotDial(settings, address);
+  if (target === null || refusal !== null) {
+    const why = refusal ?? "the address is not host:port";
+    return Effect.suspend(() => Effect.fail(fail("address", why)));
+  }
   return Effect.acquireRelease(
     Effect.sync(() => open(settings, peer, target)),
     (socket) => Effect.sync(() => socket.destroy()),

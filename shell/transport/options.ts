@@ -81,7 +81,18 @@ export interface TransportOptions {
 
 /** Whether only this machine can reach a host of this name. */
 export function isLoopback(host: string): boolean {
-  return host === "localhost" || host === "::1" || /^127(?:\.\d{1,3}){3}$/.test(host);
+  // With a number above 255 it would be a name, which DNS may resolve to any address.
+  return /^(localhost|::1|127(\.(25[0-5]|2[0-4]\d|1?\d?\d)){3})$/i.test(host);
+}
+
+/** Why a server must not dial `address`; null if it may, or if that is no address. */
+export function whyNotDial(
+  { insecure }: { readonly insecure: TransportOptions["insecure"] },
+  address: string,
+): string | null {
+  const host = parseAddress(address)?.host;
+  if (insecure !== "loopback" || host === undefined || isLoopback(host)) return null;
+  return "without TLS a server dials only 127.0.0.1, ::1 and localhost: use one of these, or TLS";
 }
 
 /** The validation error of the options; null if there is none. */

@@ -27,6 +27,7 @@ export interface OwnSettings {
   readonly givenLimits: Partial<TransportLimits>;
   /** For new connections. It changes when certificates are replaced. */
   tls: TlsSettings | null;
+  readonly insecure: TransportOptions["insecure"];
   readonly counts: Counts;
   /** Where peers reach this server, `host:port`. It tells them. Null if it does not know. */
   address: string | null;
@@ -45,13 +46,14 @@ export interface TlsSettings extends TlsOptions {
 export function settingsOf(options: TransportOptions): OwnSettings {
   const error = validateOptions(options);
   if (error !== null) throw new Error(error);
-  const { id, cluster, tls } = options;
+  const { id, cluster, tls, insecure } = options;
   return {
     id,
     cluster,
     limits: { ...defaultLimits, ...options.limits },
     givenLimits: { ...options.limits },
     tls: tls && tlsSettingsOf(tls, cluster, id),
+    insecure,
     counts: new Counts(),
     address: null,
   };
