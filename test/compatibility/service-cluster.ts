@@ -24,10 +24,14 @@ export async function until(isTrue: () => unknown): Promise<void> {
 /** Counts in a session, and sends each increment to one server after another, until it has two answers. */
 function countInSession(urls: readonly string[], signal: AbortSignal) {
   let [turn, count, isOver] = [0, 0, false];
-  const post = async (path: string, headers = {}): Promise<Record<string, unknown>> => {
+  const post = async (
+    path: string,
+    body = "{}",
+    headers = {},
+  ): Promise<Record<string, unknown>> => {
     while (!signal.aborted) {
       await sleep(10);
-      const init = { method: "POST", body: '{"by":1}', signal: AbortSignal.timeout(5000) };
+      const init = { method: "POST", body, signal: AbortSignal.timeout(5000) };
       const reply = await fetch(urls[turn++ % urls.length] + path, {
         ...init,
         headers: { "content-type": "application/json", ...headers },
@@ -45,7 +49,9 @@ function countInSession(urls: readonly string[], signal: AbortSignal) {
     while (!isOver) {
       const headers = { "idempotency-key": `${client}.${++count}` };
       for (const _ of ["first", "retry"])
-        expect(await post("/v1/kv/count/increment", headers)).toMatchObject({ value: count });
+        expect(await post("/v1/kv/count/increment", '{"by":1}', headers)).toMatchObject({
+          value: count,
+        });
     }
   })();
   // `finish` reports the failure.

@@ -152,11 +152,14 @@ it("a server runs from the sources, outlives bad requests, and shares its disk w
   const members = { voters: [`${port}`], learners: [`${port + 2}`] };
   expect(await ask(port, { members })).toEqual({ kind: "ok" });
   expect(await read(port + 2)).toEqual(["a"]);
-  const errorOf = (own: number): string =>
+  const errorOf = (own: number, env: NodeJS.ProcessEnv = ENVIRONMENT): string =>
     String(
-      spawnSync(process.execPath, [SERVER, directoryOf(port), String(own)], { timeout: 60_000 })
-        .stderr,
+      spawnSync(process.execPath, [SERVER, directoryOf(port), String(own)], {
+        env,
+        timeout: 60_000,
+      }).stderr,
     );
+  expect(errorOf(port, {})).toContain("Error: give all servers one secret");
   expect(errorOf(port)).toContain("another server may use it");
   await kill(port);
   expect(errorOf(port + 1)).toContain(`this is the store of ${port}`);

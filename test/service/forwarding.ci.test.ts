@@ -196,7 +196,7 @@ test("a leader does for other servers what members may ask, and nothing else", a
   const [answer] = served as [AnswerPeer];
   const from = (peer: string, request: unknown) => Effect.runPromise(answer(peer, request));
   expect(await from("n2", asked)).toEqual({ value: { revision: 1, previous: 0 } });
-  expect(await from("n2", { ...asked, name: "keys.list" })).toMatchObject({
+  expect(await from("n2", { ...asked, name: "keys.list", body: {} })).toMatchObject({
     value: { next: null },
   });
   for (const name of ["keys.put", "keys.get", "keys.list", "cluster.status"]) {

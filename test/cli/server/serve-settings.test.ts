@@ -3,7 +3,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { warnOfPlainTokens } from "../../../cli/server/run-server.ts";
 import { readIdentity, readServe, readSettings } from "../../../cli/server/serve-settings.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { identityUri } from "../../../shell/transport/index.ts";
@@ -21,16 +20,12 @@ function file(name: string, text: string): string {
   return path;
 }
 
-it.each([
-  ["10.0.0.1", {}, ["warn"]],
-  ["10.0.0.1", { tls: { cert: "", key: "" } }, []],
-  ["127.0.0.1", {}, []],
-])("tokens at %s with %j log %j", (host, more, expected) => {
+it("tokens beyond loopback need TLS, or a proxy that encrypts", () => {
   const tokens = file("plain.json", JSON.stringify([{ sha256: "CD".repeat(32), role: "read" }]));
-  const { api } = readSettings({ ...FLAGS, tokens, "client-listen": `${host}:8101` }, {}, null);
-  const levels: string[] = [];
-  warnOfPlainTokens({ ...api, ...more }, (level) => levels.push(level));
-  expect(levels).toEqual(expected);
+  expect(readSettings({ ...FLAGS, tokens }, {}, null).api.proxyEncrypts).toBe(false);
+  const flags = { ...FLAGS, tokens, "client-listen": "10.0.0.1:8101" };
+  expect(() => readSettings(flags, {}, null)).toThrow("--client-key, or --proxy-encrypts");
+  expect(readSettings({ ...flags, "proxy-encrypts": true }, {}, null).api.proxyEncrypts).toBe(true);
 });
 
 describe("settings of a server", () => {

@@ -351,9 +351,9 @@ describe("which server is asked", () => {
 
   it("refuses bad endpoints", () => {
     expect(() => new Endpoints([])).toThrow("endpoints: expected at least one URL");
-    expect(() => new Endpoints([A, "b:2"])).toThrow("endpoints[1]: b:2 is not an http(s) URL");
+    expect(() => new Endpoints([A, "b:2"])).toThrow("endpoints[1] is not an http(s) URL");
     expect(() => new Endpoints([`${A}/staging/`])).toThrow(RangeError);
-    expect(() => new Endpoints([A, `${B}/v1`])).toThrow(`endpoints[1]: ${B}/v1 must have no path`);
+    expect(() => new Endpoints([A, `${B}/v1`])).toThrow(`endpoints[1]: a URL must have no path`);
     expect(() => new Endpoints([`${A}/?cluster=staging`])).toThrow(RangeError);
     expect(new Endpoints([`${A}/`, B]).urls).toEqual([A, B]);
   });
