@@ -30,10 +30,26 @@ interface State<S> extends ClusterState<S> {
 
 type Machine<S, R> = StateMachine<ClusterState<S>, ClusterResponse<R>>;
 
-/** The same for each order of the fields, which in the log is that of the request. It is stored. */
-function checksumOf(command: string): number {
-  const { op, key, value, expected, expectedRevision, by } = Object(parsedJson(command));
-  return crc32(JSON.stringify([op, key, value, expected, expectedRevision, by]));
+/** A write has its operation, and at most a key, a value and a condition. */
+const MAX_FIELDS = 4;
+
+/**
+ * Whether `checksum` is that of `command`, with its fields in any order: the log has them in the
+ * order of the request. To try each order at a retry spares every other write a second parse.
+ */
+function isChecksumOf(command: string, checksum: number): boolean {
+  if (crc32(command) === checksum) return true;
+  const fields: object = Object(parsedJson(command));
+  const names = Object.keys(fields);
+  if (names.length > MAX_FIELDS) return false;
+  return ordersOf(names).some((order) => crc32(JSON.stringify(fields, order)) === checksum);
+}
+
+function ordersOf(names: readonly string[]): string[][] {
+  if (names.length === 0) return [[]];
+  return names.flatMap((first, at) =>
+    ordersOf(names.toSpliced(at, 1)).map((rest) => [first, ...rest]),
+  );
 }
 
 /** `machine`, which answers `reused` where it would give a command the response of another. */
@@ -42,19 +58,19 @@ export function withChecksums<S, R>(machine: Machine<S, R>): Machine<S, R> {
     const applied = machine.apply(before, text, index, version);
     const { state, response } = applied;
     const { checksums: known = null, sessions } = before;
-    const having = (checksums: NumberMap<Row>): State<S> => ({ ...state, checksums });
     if (response.kind === "opened" && state.sessions.table.size === sessions.table.size) {
-      return { state: having(withoutKey(known, sessions.table.oldest)), response };
+      return { state: having(state, withoutKey(known, sessions.table.oldest)), response };
     }
     const parsed = text.startsWith("session ") ? parseSessionCommand(text) : null;
     if (response.kind !== "answered" || parsed?.kind !== "command") return applied;
-    const { client, sequence } = parsed;
-    const checksum = checksumOf(parsed.command);
+    const { client, sequence, command } = parsed;
     if (sequence !== sessionOf(sessions.table, client)?.sequence) {
-      return { state: having(withValue(known, client, [client, sequence, checksum])), response };
+      const row: Row = [client, sequence, crc32(command)];
+      return { state: having(state, withValue(known, client, row)), response };
     }
-    const first = valueAt(known, client)?.[2] ?? checksum;
-    return first === checksum ? applied : { state, response: { kind: "reused" } };
+    const checksum = valueAt(known, client)?.[2];
+    const isRetry = checksum === undefined || isChecksumOf(command, checksum);
+    return isRetry ? applied : { state, response: { kind: "reused" } };
   };
   const checked: Machine<S, R> & { readonly [NOTES]: Notes<State<S>> } = {
     ...machine,
@@ -65,6 +81,10 @@ export function withChecksums<S, R>(machine: Machine<S, R>): Machine<S, R> {
     [NOTES]: { write, read },
   };
   return inheritSource(checked, machine);
+}
+
+function having<S>({ addresses, sessions }: State<S>, checksums: NumberMap<Row>): State<S> {
+  return { addresses, sessions, checksums };
 }
 
 function write<S>({ sessions, checksums = null }: State<S>): unknown {
@@ -86,7 +106,7 @@ function read<S>(state: State<S>, notes: unknown): State<S> {
     const isCurrent = sessionOf(state.sessions.table, client)?.sequence === sequence;
     if (isCurrent) checksums = withValue(checksums, client, row);
   }
-  return { ...state, checksums };
+  return having(state, checksums);
 }
 
 function isRow(row: unknown): row is Row {

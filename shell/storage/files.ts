@@ -34,7 +34,7 @@ export function makeDirectory(path: string, mode = 0o700): void {
 /** An existing file may be readable by everybody. */
 export function hideFromOthers(path: string): void {
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined || !stats.isFile() || (stats.mode & 0o007) === 0) return;
+  if (stats === undefined || (stats.mode & 0o007) === 0 || !stats.isFile()) return;
   // It may be another user's, or its file system may have no modes.
   unlessThrows(() => chmodSync(path, stats.mode & 0o700));
 }

@@ -68,9 +68,14 @@ it.each<[what: string, words: string[], says: string, env?: Record<string, strin
   for (const secret of SECRETS) expect(stdout + stderr).not.toContain(secret);
 });
 
-it.each([join(folder, "token"), "certs/n1.key"])("the missing file %s is named", async (path) => {
-  expect((await quorate(["status", "--token-file", path])).stderr).toContain(`cannot read ${path}`);
-});
+it.each([join(folder, "token"), "/unmounted/token", "n1.key"])(
+  "the missing file %s is named",
+  async (path) => {
+    expect((await quorate(["status", "--token-file", path])).stderr).toContain(
+      `cannot read ${path}`,
+    );
+  },
+);
 
 it.each([
   `${MEMBER},${MEMBER}`,

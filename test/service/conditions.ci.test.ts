@@ -89,8 +89,8 @@ describe.each([
     [`GET ${LOCK}`, undefined, { "if-range": DATE, "idempotency-key": "1.1" }],
     ["GET /ready?probe=1"],
     [`DELETE ${LOCK}`, "{}"],
-  ])("serves %s with %s and %j", async (...asked) => {
-    expect((await ask(at, ...asked)).status).toBe(200);
+  ])("serves %s with %s and %j", async (line, body = undefined, headers = {}) => {
+    expect((await ask(at, line, body, headers)).status).toBe(200);
   });
 
   it("answers a retry, and refuses another write under the same Idempotency-Key", async () => {
