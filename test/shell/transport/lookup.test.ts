@@ -12,6 +12,9 @@ afterEach(async () => {
 type Done = (error: Error | null, found?: object[]) => void;
 const found = (...addresses: string[]) => addresses.map((address) => ({ address, family: 4 }));
 
+/** Otherwise a server without TLS dials no name but `localhost`. */
+const BY_NAME = { insecure: "any" } as const;
+
 /** Gives the lookups of names under `.test` to `resolve`. */
 function nameServer(resolve: (done: Done) => void): void {
   const { lookup } = dns;
@@ -24,7 +27,7 @@ it("a name that gets no answer has one lookup in flight, which later attempts sh
   const pending: Done[] = [];
   nameServer((done) => pending.push(done));
   const limits = { handshakeMs: 50, backoffMs: 1, maxBackoffMs: 1 };
-  const [a, b] = [await open(plain("n1", { limits })), await open(plain("n2"))];
+  const [a, b] = [await open(plain("n1", { ...BY_NAME, limits })), await open(plain("n2"))];
   a.transport.setPeers(new Map([["n2", `silent.test:${b.port}`]]));
   await until(() => a.counters()["handshake_failures_timeout"]! >= 3);
   expect(pending).toHaveLength(1);
@@ -39,7 +42,7 @@ it.each<[string, (done: Done) => void]>([
 ])("a peer is reached at its last address if the name server %s", async (name, failure) => {
   let resolve = (done: Done) => done(null, found("127.0.0.1"));
   nameServer((done) => resolve(done));
-  const [a, b] = [await open(plain("n1")), await open(plain("n2"))];
+  const [a, b] = [await open(plain("n1", BY_NAME)), await open(plain("n2"))];
   const peers = new Map([["n2", `${name}.test:${b.port}`]]);
   a.transport.setPeers(peers);
   await until(() => a.counters()["connects"] === 1);
@@ -53,7 +56,7 @@ it.each<[string, (done: Done) => void]>([
 it("a new address replaces the last one, and the log has the error of each", async () => {
   let addresses = found("127.0.0.2", "127.0.0.3");
   nameServer((done) => done(null, addresses));
-  const [a, b] = [await open(plain("n1")), await open(plain("n2"))];
+  const [a, b] = [await open(plain("n1", BY_NAME)), await open(plain("n2"))];
   a.transport.setPeers(new Map([["n2", `moving.test:${b.port}`]]));
   await until(() => a.told.length > 0);
   expect(a.told[0]).toMatch(/cannot reach n2 .*127\.0\.0\.2.*127\.0\.0\.3/);
