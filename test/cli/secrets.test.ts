@@ -1,9 +1,14 @@
-/** No mistake in a flag, a variable or a file makes the command print a key, a token or a password. */
+/** No mistake in a flag, a variable or a file makes quorate print a key, a token or a password. */
 import { generateKeyPairSync } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { inspect } from "node:util";
 import { afterEach, expect, it, vi } from "vitest";
 import { printableMessage } from "../../lib/text/printable.ts";
+import { tlsLink } from "../../portable/node/tls-link.ts";
+import { startServer } from "../../shell/index.ts";
+import { sum } from "../shell/embed/servers.ts";
+import { makeAuthority } from "../shell/transport/certificates.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { quorate } from "./run.ts";
 
@@ -83,4 +88,31 @@ it.each([
   "at file:///app/node_modules/@scope/name.js",
 ])("%s is no secret", (message) => {
   expect(printableMessage(message)).toBe(message);
+});
+
+it("an error about the option `tls` or `secret` has no key, also not in its cause", async () => {
+  const { ca, cert } = await (await makeAuthority("ca")).issue({ names: ["quorate://c/n1"] });
+  const server = { id: "n1", cluster: "c", members: { n1: "127.0.0.1:0" }, machine: sum };
+  const link = { id: "a", cluster: "c", addressOf: () => "127.0.0.1:0" };
+  const ignoring = { receive() {}, onAlarm() {} };
+  const starts = [
+    ...[
+      { ca, cert: KEY, key: cert },
+      { ca, cert, key: KEY },
+      { ca, cert, key: KEY.replaceAll("\n", "\\n") },
+      { ca, cert, key: KEY.slice(0, -40) },
+      { ca, cert, key: [{ pem: KEY }] },
+      KEY,
+    ].map(
+      (tls) => () => startServer({ ...server, dataDir: join(folder, "n1"), tls: tls as never }),
+    ),
+    ...[TOKEN, Buffer.from(KEY)].map(
+      (secret) => () => tlsLink({ ...link, ...ignoring, secret: secret as string }),
+    ),
+  ];
+  for (const start of starts) {
+    const shown = await start().then(String, (error) => inspect(error, { depth: 9 }));
+    expect(shown).toMatch(/tls\.(cert|key): it|secret: expected/);
+    for (const secret of SECRETS) expect(shown).not.toContain(secret);
+  }
 });

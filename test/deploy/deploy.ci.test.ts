@@ -212,7 +212,7 @@ it("the manual's embedded server gives Prometheus every metric that the alerts a
   const program = (blocks.find((it) => it.text.includes("metrics()"))?.text ?? "")
     .replace(/members: \{.*\}/, `members: { n1: "${peer}" }`)
     .replace("0.0.0.0:9101", peer)
-    .replace("listen(9100", `listen(${port}, "127.0.0.1"`)
+    .replace("listen(9100", `listen(${port}`)
     .replace("/var/lib", folder)
     .replace("certs/", `${folder}/certs/`)
     .replace("quorate/shell", join(ROOT, "shell/index.ts"));

@@ -44,7 +44,7 @@ const deployed = (): string =>
     ALONE,
     [/ {2}listen: .*\n {2}tls: .*/, ""],
     ["/var/lib/books", "books"],
-    ["listen(9100)", 'listen(0, "127.0.0.1")'],
+    ["listen(9100", "listen(0"],
   );
 const PAGES = {
   "operating.md": deployed,
