@@ -13,9 +13,11 @@ import {
   parseSessionCommand,
   SnapshotError,
   type StateMachine,
+  sessionCommand,
 } from "../../state-machine/index.ts";
 import { type NumberMap, valueAt, withoutKey, withValue } from "../../state-machine/number-map.ts";
-import { sessionOf, sessionsByUse } from "../../state-machine/session-table.ts";
+import type { CommandOfClient } from "../../state-machine/session-command.ts";
+import { type Session, sessionOf, sessionsByUse } from "../../state-machine/session-table.ts";
 import { inheritSource } from "../../state-machine/source.ts";
 import type { ClusterResponse, ClusterState } from "./cluster.ts";
 
@@ -34,15 +36,17 @@ type Machine<S, R> = StateMachine<ClusterState<S>, ClusterResponse<R>>;
 const MAX_FIELDS = 4;
 
 /**
- * Whether `checksum` is that of `command`, with its fields in any order: the log has them in the
+ * Whether `checksum` is that of the command `text`, with its fields in any order: the log has them in the
  * order of the request. To try each order at a retry spares every other write a second parse.
  */
-function isChecksumOf(command: string, checksum: number): boolean {
-  if (crc32(command) === checksum) return true;
+function isChecksumOf(text: string, checksum: number): boolean {
+  if (crc32(text) === checksum) return true;
+  const { client, sequence, command } = parseSessionCommand(text) as CommandOfClient;
   const fields: object = Object(parsedJson(command));
   const names = Object.keys(fields);
   if (names.length > MAX_FIELDS) return false;
-  return ordersOf(names).some((order) => crc32(JSON.stringify(fields, order)) === checksum);
+  const commands = ordersOf(names).map((order) => JSON.stringify(fields, order));
+  return commands.some((it) => crc32(sessionCommand(client, sequence, it)) === checksum);
 }
 
 function ordersOf(names: readonly string[]): string[][] {
@@ -61,15 +65,16 @@ export function withChecksums<S, R>(machine: Machine<S, R>): Machine<S, R> {
     if (response.kind === "opened" && state.sessions.table.size === sessions.table.size) {
       return { state: having(state, withoutKey(known, sessions.table.oldest)), response };
     }
-    const parsed = text.startsWith("session ") ? parseSessionCommand(text) : null;
-    if (response.kind !== "answered" || parsed?.kind !== "command") return applied;
-    const { client, sequence, command } = parsed;
+    if (response.kind !== "answered" || !text.startsWith("session ")) return applied;
+    // An answered command is the latest use of a session, so its text needs no second parse.
+    const { table } = state.sessions;
+    const { client, sequence } = sessionOf(table, table.newest) as Session;
     if (sequence !== sessionOf(sessions.table, client)?.sequence) {
-      const row: Row = [client, sequence, crc32(command)];
+      const row: Row = [client, sequence, crc32(text)];
       return { state: having(state, withValue(known, client, row)), response };
     }
     const checksum = valueAt(known, client)?.[2];
-    const isRetry = checksum === undefined || isChecksumOf(command, checksum);
+    const isRetry = checksum === undefined || isChecksumOf(text, checksum);
     return isRetry ? applied : { state, response: { kind: "reused" } };
   };
   const checked: Machine<S, R> & { readonly [NOTES]: Notes<State<S>> } = {
