@@ -36,8 +36,8 @@ type Machine<S, R> = StateMachine<ClusterState<S>, ClusterResponse<R>>;
 const MAX_FIELDS = 4;
 
 /**
- * Whether `checksum` is that of the command `text`, with its fields in any order: the log has them in the
- * order of the request. To try each order at a retry spares every other write a second parse.
+ * Whether `checksum` is that of the command `text`, with its fields in any order: the log has them
+ * in the order of the request. To try each order at a retry spares other writes a second parse.
  */
 function isChecksumOf(text: string, checksum: number): boolean {
   if (crc32(text) === checksum) return true;

@@ -83,13 +83,13 @@ describe.each([
     expect((await ask(at, `PUT ${LOCK}`, '{"value":"","expected":"bob"}')).status).toBe(200);
   });
 
-  it.each<Asked>([
-    [`PUT ${LOCK}?`, JSON.stringify({ value: '\\":{"a":1,"a":2}\\' })],
+  it.each<[line: string, body: string | undefined, headers: Record<string, string>]>([
+    [`PUT ${LOCK}?`, JSON.stringify({ value: '\\":{"a":1,"a":2}\\' }), {}],
     [`GET ${LOCK}`, undefined, { "if-none-match": '"x"', "if-modified-since": DATE }],
     [`GET ${LOCK}`, undefined, { "if-range": DATE, "idempotency-key": "1.1" }],
-    ["GET /ready?probe=1"],
-    [`DELETE ${LOCK}`, "{}"],
-  ])("serves %s with %s and %j", async (line, body = undefined, headers = {}) => {
+    ["GET /ready?probe=1", undefined, {}],
+    [`DELETE ${LOCK}`, "{}", {}],
+  ])("serves %s with %s and %j", async (line, body, headers) => {
     expect((await ask(at, line, body, headers)).status).toBe(200);
   });
 
