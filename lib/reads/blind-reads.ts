@@ -56,6 +56,8 @@ const FIELD_NAME = /^(?!null$|undefined$)[\p{L}_$][\p{L}\d_$]*$/u;
 const WORD = /^\D{4,}$/;
 /** Libraries ask each value for fields that it seldom has, such as `toJSON`. */
 const FOREIGN_FRAME = /node_modules|\bnode:|\(<anonymous>\)/;
+/** In a bundle no frame shows a library, but its own data is behind such a field. */
+const PRIVATE_FIELD = "._";
 /** These read on behalf of their caller. */
 const LISTING_FRAME = /\.(?:keys|values|entries|from) \(<anonymous>\)/;
 const FIRST_VALUE = "give the field a first value, such as null";
@@ -171,7 +173,8 @@ export class BlindReads {
       const known = this.#misses.get(place) ?? new Map<string, Miss | null>();
       this.#misses.set(place, known);
       if (!known.has(key)) {
-        const miss = isCalledByLibrary(trap) ? null : { holder, key, isDemand: false };
+        const isForeign = holder.path.includes(PRIVATE_FIELD) || isCalledByLibrary(trap);
+        const miss = isForeign ? null : { holder, key, isDemand: false };
         known.set(key, miss);
         if (miss !== null) this.#open.push(miss);
       }
