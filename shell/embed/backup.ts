@@ -255,7 +255,8 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
 /**
  * Makes the `dataDir` of one server of a new cluster from a backup. Call it for each of `members`
  * with the same file, and then `startServer`. Rejects with StorageError if the backup is damaged or
- * of another machine, if `cluster` is the old name, or if the directory is not empty.
+ * of another machine, if `cluster` is the old name, if the directory is not empty, or if the clock
+ * is plainly wrong.
  */
 export async function restoreDirectory<S, R, I, O extends JsonLike<O>>(
   file: string,
