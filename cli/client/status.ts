@@ -83,7 +83,8 @@ function warningsOf(
     return [`${id} ${removalText(status)}`];
   }
   if (status.trouble !== undefined) return [`${id} takes no part: ${withCommands(status.trouble)}`];
-  if (status.awaits !== undefined) return [awaitingBootstrapText(id, status.awaits)];
+  if (status.awaits !== undefined)
+    return [awaitingBootstrapText(id, status.awaits, status.lastIndex > 0)];
   if (isVoter(members, id) && !takesPart(status)) return [`${id} is a voter, but has no log yet`];
   // Any other server may not have heard that it was added.
   if (leader === null || isMember(members, id)) return [];

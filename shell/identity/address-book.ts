@@ -55,23 +55,6 @@ export class AddressBook {
     return this.replicated(id) ?? this.#configured.get(nameOf(id));
   }
 
-  /** The known addresses of `ids`, by the name of each server. */
-  addressesOf(ids: readonly ServerId[]): Readonly<Record<ServerId, string>> {
-    const all = ids.map((id) => [nameOf(id), this.addressOf(id)]);
-    return Object.fromEntries(all.filter(([, address]) => address !== undefined));
-  }
-
-  /**
-   * Adds the `addresses` that a peer has sent, for the names that have no configured address. They
-   * are not stored.
-   */
-  complete(addresses: Readonly<Record<ServerId, string>>): void {
-    const news = Object.entries(addresses).filter(([name]) => !this.#configured.has(name));
-    if (news.length === 0) return;
-    this.#configured = new Map([...this.#configured, ...news]);
-    this.publish();
-  }
-
   /**
    * Whether `id` must be given an address before it becomes a member. That is demanded only once
    * some member's address comes from the log alone. A program that configures all addresses may

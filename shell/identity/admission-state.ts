@@ -5,7 +5,9 @@ import {
   type DataIdentity,
   hasWritten,
   type StoredIdentity,
+  valueFor,
 } from "../interfaces/identity.ts";
+import { isLaterId } from "../participation/names.ts";
 import type { Blank } from "./bootstrap.ts";
 
 /** The state of one server. Only `stored` and `data` outlive a restart. */
@@ -73,6 +75,21 @@ export function hasNothingToLose({ data, stored }: AdmissionState): boolean {
  */
 export function awaitsId({ blank, excluded, stored }: AdmissionState): boolean {
   return blank !== null && excluded !== null && stored.excluded === undefined;
+}
+
+/** The directory to which `id` is bound, or else the one with which it was seen. */
+export function directoryOf({ cluster, peers }: StoredIdentity, id: ServerId): string | undefined {
+  return valueFor(cluster?.incarnations, id) ?? valueFor(peers, id)?.directory;
+}
+
+/**
+ * Whether `id` may be a voter of a restore, and this server knows no directory of it. A cluster
+ * that 0.10.0 has restored began without a bootstrap, so such a voter may have voted all the same.
+ */
+export function isUnknownVoter({ stored, snapshotVoters }: AdmissionState, id: ServerId): boolean {
+  if (stored.backup === undefined || isLaterId(id)) return false;
+  const mayBeVoter = snapshotVoters.length === 0 || snapshotVoters.includes(id);
+  return mayBeVoter && directoryOf(stored, id) === undefined;
 }
 
 /** `record` without the entries of `ids`. */

@@ -21,9 +21,15 @@ import {
 import { type Diagnosis, within } from "../participation/codes.ts";
 import { RESTORE, replaceAdvice, returnAdvice } from "../participation/messages.ts";
 import { idsOf, isLaterId, nameOf, numberOf } from "../participation/names.ts";
-import { type AdmissionState, awaitsId, hasNothingToLose, type Peer } from "./admission-state.ts";
+import {
+  type AdmissionState,
+  awaitsId,
+  directoryOf,
+  hasNothingToLose,
+  isUnknownVoter,
+  type Peer,
+} from "./admission-state.ts";
 import { afterBootstrapStep } from "./bootstrap.ts";
-import { directoryOf, isUnknownVoter, votersToHear } from "./invitation.ts";
 import { haveForked, lastWritingRun, missingWrites } from "./lineage.ts";
 import {
   accusationOf,
@@ -90,7 +96,10 @@ export function started({
     vouchers: [],
     witnesses: {},
   };
-  if (stored.cluster ?? stored.backup ?? stored.excluded) return self;
+  if (stored.cluster ?? stored.excluded) return self;
+  // A server that was added to a restored cluster has its `backup` too, but is no founder.
+  const isFounder = bootstrapMembers.length > 0 && !stored.isAdded;
+  if (stored.backup !== undefined && (hasWritten(data) || !isFounder)) return self;
   if (!hasWritten(data)) {
     const blank = { bootstrapMembers, bootstrapHash, met: {} };
     return { ...self, ...afterBootstrapStep({ ...self, blank }, null) };
@@ -113,7 +122,8 @@ export function introduction(
   const disowns = valueFor(self.disowned, peer);
   const marks = marksOfOthers(self, peer).flatMap((mark) => lastWritingRun(mark) ?? []);
   const isSuccessor = isLaterId(peer) && idsOf(nameOf(peer), self.liveIds)[0] === peer;
-  const mayHaveVoted = role !== null && isUnknownVoter(self, peer);
+  const isUnbound = role === "voter" && directoryOf(self.stored, peer) === undefined;
+  const mayHaveVoted = isUnbound && isUnknownVoter(self, peer);
   return {
     ...(cluster && { cluster }),
     ...(backup !== undefined && { backup }),
@@ -126,9 +136,10 @@ export function introduction(
     ...(awaitsId(self) && { awaitsId: true }),
     ...(isLaterId(peer) && { receiver: peer }),
     ...(isSuccessor && { isSuccessor }),
-    ...(mayHaveVoted && { mustHear: votersToHear(self, peer) }),
+    ...(isUnbound && backup !== undefined && !mayHaveVoted && { isNewVoter: true }),
     ...(seen && { seen }),
-    isMember: role !== null,
+    // An empty server of 0.10.0 would join any peer that calls it a member.
+    isMember: role !== null && !mayHaveVoted,
     isVoter: role === "voter",
   };
 }
@@ -183,7 +194,7 @@ function meetAsItself(before: AdmissionState, peer: Peer): Meeting {
   if (lost !== null) return { next: self, refusal: refusalOf(lost, true) };
   if (self.blank !== null) return { next: self, refusal: null };
   // The first vote of a restored voter may arrive before the credentials that show its first write.
-  // So store its directory now, although `withMark` would skip it: see `invitation.ts`.
+  // So store its directory now, although `withMark` would skip it.
   const isFirst = peer.identity.founding === undefined && isUnknownVoter(self, peer.id);
   const stored = isFirst
     ? { ...self.stored, peers: { ...self.stored.peers, [peer.id]: peer.data } }
@@ -349,9 +360,10 @@ function marksOfOthers(self: AdmissionState, peer: ServerId): readonly DataIdent
 /** Why, by the peer's account, this server has the wrong directory; null if nothing shows that. */
 function detectOwnMismatch(self: AdmissionState, peer: Peer): Diagnosis | null {
   const { id, data, stored, blank } = self;
-  const { cluster, seen, backup, founding: peerHash, isVoter } = peer.identity;
+  const { cluster, seen, backup, founding: peerHash, isVoter, isNewVoter } = peer.identity;
+  const isEmpty = blank !== null && stored.backup === undefined;
   const isOwnCluster = hasNothingToLose(self)
-    ? blank !== null || backup === stored.backup
+    ? isEmpty || backup === stored.backup
     : cluster !== undefined && cluster.id === stored.cluster?.id;
   const incarnation =
     valueFor(cluster?.incarnations, id) ?? (hasNothingToLose(self) ? seen?.directory : undefined);
@@ -360,7 +372,8 @@ function detectOwnMismatch(self: AdmissionState, peer: Peer): Diagnosis | null {
   // If a running cluster counts this blank server as a voter, the server may have voted with a disk
   // that is now lost, and could vote twice in one term. Any other server can wait to be added.
   const mayHaveVoted = peerHash === undefined && isVoter;
-  if (!mayHaveVoted || blank === null) return null;
+  if (!mayHaveVoted || !isEmpty) return null;
+  if (backup !== undefined && !isNewVoter) return unrestoredVoter(id);
   // A cluster without an id cannot tell which voters have had a directory, so `join` is no excuse.
   if (cluster === undefined && backup === undefined) return voterWithoutData(id);
   if (!blank.bootstrapMembers.includes(nameOf(peer.id))) return null;
@@ -374,6 +387,18 @@ function detectOwnMismatch(self: AdmissionState, peer: Peer): Diagnosis | null {
 function detectForeignPeer(self: AdmissionState, peer: Peer): Diagnosis | null {
   const { id, stored, blank } = self;
   const { identity } = peer;
+  // An empty server can be added to a restored cluster, but cannot be one of its founders.
+  const areFounders = blank?.bootstrapMembers.includes(peer.id) && identity.founding !== undefined;
+  const isEitherEmpty =
+    (blank !== null && stored.backup === undefined) ||
+    (identity.founding !== undefined && identity.backup === undefined);
+  if (identity.backup !== stored.backup && (areFounders || !isEitherEmpty)) {
+    const what = `${peer.id} and ${id} were not restored from the same backup`;
+    const advice =
+      "empty the directories of the minority, and restore them from the file of the others, " +
+      "with the same members";
+    return { code: "settings-differ", message: `${what}: ${advice}` };
+  }
   if (blank !== null) {
     const differ =
       blank.bootstrapHash && identity.founding && blank.bootstrapHash !== identity.founding;
@@ -383,13 +408,6 @@ function detectForeignPeer(self: AdmissionState, peer: Peer): Diagnosis | null {
     return { code: "settings-differ", message };
   }
   if (identity.founding !== undefined) return null;
-  if (identity.backup !== stored.backup) {
-    const advice =
-      "empty the directories of the minority, and restore them from the file of the others, " +
-      "with the same members";
-    const message = `${peer.id} and ${id} were not restored from the same backup: ${advice}`;
-    return { code: "settings-differ", message };
-  }
   const own = stored.cluster;
   const other = identity.cluster;
   const incarnation = valueFor(other?.incarnations, id) ?? self.data.directory;
@@ -422,6 +440,12 @@ function voterWithoutData(id: ServerId): Diagnosis {
     code: "wrong-directory",
     message: `${what}: start it with its data; ${lost}; ${RESTORE}`,
   };
+}
+
+function unrestoredVoter(id: ServerId): Diagnosis {
+  const what = `${id} is a voter of a restored cluster, but its data directory is empty`;
+  const message = `${what}: start it with its data; if it has none, ${returnAdvice(id)}`;
+  return { code: "wrong-directory", message };
 }
 
 function otherDirectory(id: ServerId): Diagnosis {

@@ -1,6 +1,6 @@
 /**
- * The bootstrap: how a blank server (one with an empty directory) gets its cluster. The bootstrap
- * members are the voters of the bootstrap configuration.
+ * The bootstrap: how a blank server (one with an empty or a newly restored directory) gets its
+ * cluster. The bootstrap members are the voters of the bootstrap configuration.
  *
  * Bootstrap members run a two-phase commit. The first by name coordinates, and proposes the name of
  * its run as the cluster id. Each other bootstrap member durably promises to accept no other id
@@ -9,8 +9,7 @@
  * would then found a second cluster beside the member that still has the data.
  *
  * A server that is no bootstrap member joins the cluster of the first peer that has it as a member.
- * So does a bootstrap member that finds a running cluster, which has never known it. In the place
- * of a restored voter, it must hear the other voters first: see `invitation.ts`.
+ * So does an empty bootstrap member that finds a running cluster, which has never known it.
  */
 import type { ServerId } from "../../kernel/index.ts";
 import {
@@ -21,7 +20,6 @@ import {
   valueFor,
 } from "../interfaces/identity.ts";
 import { nameOf } from "../participation/names.ts";
-import { type Invitation, invitationAfter, unheardVoters } from "./invitation.ts";
 
 /** The volatile bootstrap state of a blank server. */
 export interface Blank {
@@ -34,7 +32,6 @@ export interface Blank {
    * that already belongs to a cluster founded without it.
    */
   readonly isTooLate?: boolean;
-  readonly invitation?: Invitation;
 }
 
 /** Another bootstrap member, as it was last met. */
@@ -42,7 +39,8 @@ interface BootstrapPeer {
   readonly data?: DataIdentity;
   /**
    * - `blank`: it has the same bootstrap members. `promised`: it has also promised this run's id.
-   * - `idless`: its cluster has no id, and was founded with this server's directory.
+   * - `idless`: its cluster began without agreeing on an id, and knows no other directory of this
+   *   server.
    */
   readonly phase: "blank" | "promised" | "idless" | "none";
   /**
@@ -73,21 +71,24 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
   if (!blank.bootstrapMembers.includes(nameOf(peer.id))) return { stored, blank };
   const { cluster, isPartial, founding: peerHash, seen } = peer.identity;
   const isCoordinator = peer.id === blank.bootstrapMembers[0];
+  // A restored server meets only peers of the same backup and voters, so it is never late.
+  const isRestored = stored.backup !== undefined;
   if (cluster !== undefined && !isPartial) {
     const names = (id: ServerId, data: DataIdentity): boolean =>
       valueFor(cluster.incarnations, id) === data.directory;
     const namesBoth = names(self.id, self.data) && names(peer.id, peer.data);
     if (namesBoth && valueFor(cluster.replaced, self.id)) return rebound(self, peer.id, cluster);
     // The log has bound this directory, which had no part in the bootstrap.
-    if (namesBoth && cluster.isLogged && !hasPromised(stored, cluster.id)) return late(self, peer);
+    if (namesBoth && cluster.isLogged && !hasPromised(stored, cluster.id))
+      return isRestored ? founded(stored, { cluster }) : late(self, peer);
     // Accept the coordinator's own decision only for the id that this server has promised last: a
     // coordinator that has since been replaced may have decided on another. Any other member that
     // has the cluster has kept its promise, so its word is enough.
     const isValid = !isCoordinator || cluster.id === stored.promised;
-    if (isValid && namesBoth) return { stored: { peers: stored.peers, cluster }, blank: null };
+    if (isValid && namesBoth) return founded(stored, { cluster });
   }
   const known = valueFor(cluster?.incarnations, self.id) ?? seen?.directory;
-  if (peerHash === undefined && known === undefined) return late(self, peer);
+  if (peerHash === undefined && known === undefined && !isRestored) return late(self, peer);
   // Promise nothing on credentials that may be from a coordinator's run that has ended. That would
   // supersede the promise to its current run, and a superseded id is never promised again.
   const isAsked = isCoordinator && peerHash === blank.bootstrapHash && !peer.mayBeLate;
@@ -101,9 +102,8 @@ export function afterBootstrapStep(self: Server, peer: Peer | null): Outcome {
 
 export function awaitedMembers(
   id: ServerId,
-  { bootstrapMembers, met, invitation }: Blank,
+  { bootstrapMembers, met }: Blank,
 ): readonly ServerId[] {
-  if (invitation !== undefined) return unheardVoters(invitation).map(nameOf);
   const others = bootstrapMembers.filter((other) => other !== id);
   const missing = others.filter((other) => {
     const member = valueFor(met, other);
@@ -134,7 +134,12 @@ function rebound({ id, stored, blank }: Server, peer: ServerId, cluster: Cluster
     (other) => other === id || valueFor(met, other)?.reboundIn === cluster.id,
   );
   if (!haveAll) return { stored, blank: { ...blank, met } };
-  return { stored: { peers: stored.peers, cluster }, blank: null };
+  return founded(stored, { cluster });
+}
+
+/** The end of the bootstrap. The server forgets its promises, and stores what it has `learnt`. */
+function founded({ peers, backup }: StoredIdentity, learnt: Partial<StoredIdentity>): Outcome {
+  return { stored: { peers, ...(backup !== undefined && { backup }), ...learnt }, blank: null };
 }
 
 function late(self: Server, peer: Peer): Outcome {
@@ -153,10 +158,16 @@ function withPromise(stored: StoredIdentity, id: string): StoredIdentity {
   return { ...stored, promised: id, superseded: [...superseded, promised] };
 }
 
-function bootstrapPeerOf({ data: own, blank }: Server, { data, identity }: Peer): BootstrapPeer {
+function bootstrapPeerOf(self: Server, { data, identity }: Peer): BootstrapPeer {
+  const { id, data: own, stored, blank } = self;
   if (identity.founding === blank.bootstrapHash)
     return { data, phase: identity.promised === own.run ? "promised" : "blank" };
-  const goesOnWithoutId = !identity.cluster && identity.seen?.directory === own.directory;
+  // 0.10.0 starts a restored cluster with a majority. Any member may have seen an earlier directory
+  // of this server, and would exclude it. So it goes on only when it has heard them all.
+  const goesOnWithoutId =
+    stored.backup === undefined
+      ? !identity.cluster && identity.seen?.directory === own.directory
+      : identity.founding === undefined && !valueFor(identity.cluster?.incarnations, id);
   return { data, phase: goesOnWithoutId ? "idless" : "none" };
 }
 
@@ -172,23 +183,22 @@ function decided({ id, data, stored, blank }: Server): Outcome {
   if (blank.bootstrapMembers.length === 0 || !areAllReady) return { stored, blank };
   const all = met.flatMap(([name, it]) => (it.data ? [[name, it.data] as const] : []));
   if (met.some(([, { phase }]) => phase === "idless")) {
+    // A restored peer that is still blank may be a second restore, so its directory is not stored.
+    if (stored.backup !== undefined) return founded(stored, {});
     // The cluster gets its id from its leader, once all members run together.
-    return { stored: { peers: { ...Object.fromEntries(all), ...stored.peers } }, blank: null };
+    return founded(stored, { peers: { ...Object.fromEntries(all), ...stored.peers } });
   }
   const isDecided =
     id === blank.bootstrapMembers[0] && met.every(([, it]) => it.phase === "promised");
   if (!isDecided) return { stored, blank };
   const bound = [...all, [id, data] as const].map(([name, it]) => [name, it.directory]);
   const cluster = { id: data.run, incarnations: Object.fromEntries(bound), isLogged: false };
-  return { stored: { peers: stored.peers, cluster }, blank: null };
+  return founded(stored, { cluster });
 }
 
 function joined({ stored, blank }: Server, peer: Peer): Outcome {
   const { cluster, backup, founding: peerHash, isMember, isPartial } = peer.identity;
-  const invitation = invitationAfter(blank.invitation, peer);
-  const waiting = { stored, blank: { ...blank, ...(invitation && { invitation }) } };
-  if (peerHash !== undefined || !isMember || isPartial) return waiting;
-  if (invitation && unheardVoters(invitation).length > 0) return waiting;
+  if (peerHash !== undefined || !isMember || isPartial) return { stored, blank };
   const own = { peers: stored.peers, ...(blank.isTooLate && { isAdded: true }) };
   const origin = { ...(cluster && { cluster }), ...(backup !== undefined && { backup }) };
   return { stored: { ...own, ...origin }, blank: null };

@@ -38,8 +38,6 @@ export interface PeerAdmission {
 /** The server's `AddressBook`, which takes the addresses that peers send. */
 export interface AddressSink {
   learn(replicated: readonly MemberAddress[]): void;
-  complete(configured: Readonly<Record<ServerId, string>>): void;
-  addressesOf(ids: readonly ServerId[]): Readonly<Record<ServerId, string>>;
 }
 
 export interface Admission extends PeerAdmission {

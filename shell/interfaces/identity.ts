@@ -87,16 +87,11 @@ export interface Introduction
   readonly receiver?: ServerId;
   /** With `receiver`: the removal of all earlier ids of that name is committed. */
   readonly isSuccessor?: boolean;
-  /**
-   * It was restored, and cannot know if the receiver's id has voted. A blank receiver must hear
-   * these voters before it joins, each with this directory, or with any if that is "".
-   */
-  readonly mustHear?: Readonly<Record<ServerId, string>>;
-  /** Where the voters of `mustHear` are, by name. A joiner may know no address but its own. */
-  readonly voterAddresses?: Readonly<Record<ServerId, string>>;
+  /** It was restored, and the receiver has become a voter since, without a known directory. */
+  readonly isNewVoter?: boolean;
   /** It is blank, and knows that its name had another directory. It waits for a new id. */
   readonly awaitsId?: boolean;
-  /** A handshake is short: it has no `mustHear`, and only the receiver's incarnation. */
+  /** A handshake is short: it has only the receiver's incarnation. */
   readonly isPartial?: boolean;
   /** Its high-water mark of the receiver. */
   readonly seen?: DataIdentity;

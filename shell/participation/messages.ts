@@ -7,9 +7,23 @@ import type { Diagnosis } from "./codes.ts";
 import { isReturning, nameOf } from "./names.ts";
 
 /** For a blank server that waits for the bootstrap members in `awaits`. */
-export function awaitingBootstrapText(id: ServerId, awaits: readonly ServerId[]): string {
+export function awaitingBootstrapText(
+  id: ServerId,
+  awaits: readonly ServerId[],
+  isRestored: boolean,
+): string {
+  if (isRestored) return `${id} ${awaitingRestoredText(awaits)}`;
   const advice = `start ${awaits.join(", ")}, which would know it`;
   return `${id} has an empty data directory, and maybe lost another: ${advice}`;
+}
+
+/** The same for a restored server, without its name. */
+export function awaitingRestoredText(awaits: readonly ServerId[]): string {
+  const start = `start ${awaits.join(", ")}, restored from the same backup`;
+  const fewer = "restore into new directories, with only the hosts that exist";
+  const lost = `if one is lost and the new cluster has never served, ${fewer}`;
+  const late = "if it has served, replace this server by one with an empty directory";
+  return `is restored, and its first start needs all members: ${start}; ${lost}; ${late}`;
 }
 
 /** For a server that its own configuration does not name. */

@@ -54,10 +54,7 @@ const credentials = {
       founding: Schema.optionalKey(Schema.String.check(Schema.isMaxLength(64))),
       receiver: Schema.optionalKey(Name),
       isSuccessor: Schema.optionalKey(Schema.Boolean),
-      mustHear: Schema.optionalKey(
-        Schema.Record(Name, Schema.String.check(Schema.isMaxLength(64))),
-      ),
-      voterAddresses: Schema.optionalKey(Schema.Record(Name, Schema.String)),
+      isNewVoter: Schema.optionalKey(Schema.Boolean),
       awaitsId: Schema.optionalKey(Schema.Boolean),
       isPartial: Schema.optionalKey(Schema.Boolean),
       seen: Schema.optionalKey(Data),

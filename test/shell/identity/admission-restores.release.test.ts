@@ -16,46 +16,54 @@ import {
   awaitsId,
   type Peer,
 } from "../../../shell/identity/admission-state.ts";
-import type { Introduction, StoredIdentity } from "../../../shell/interfaces/identity.ts";
+import type { StoredIdentity } from "../../../shell/interfaces/identity.ts";
 import { sorted } from "./scenarios.ts";
 
 const VOTERS = ["n1", "n2", "n3"];
 const SECOND_DISK = "no id takes part from a second disk";
 
+type Code = Pick<typeof admission, "started" | "meet" | "mustBeDurable">;
+
+/** `voted` is a restored directory with which 0.10.0 has voted, without a bootstrap. */
+type Directory = "restored" | "voted" | "restored again" | "wiped";
+
 interface Server {
   readonly self: AdmissionState;
   /** What a crash leaves of `self.stored`. */
   readonly durable: StoredIdentity;
-  /** Whether each peer had a cluster id when it was last heard. Only a seeded bug keeps this. */
-  readonly hadId: Readonly<Record<string, boolean>>;
 }
 
-interface Code extends Pick<typeof admission, "meet" | "mustBeDurable"> {
-  /** A rule by which the restored server alone decides whether it invites a blank one. */
-  readonly invites?: (server: Server, to: string) => boolean;
+/** `lost` may lose its disk once, and `n2` may crash at any time. */
+interface Scenario {
+  readonly voted: readonly string[];
+  readonly lost: string;
 }
 
-/** `n3` may lose its disk once, and `n1` may crash at any time. */
-const RESTORED = {
-  "all are restored": VOTERS,
-  "two are restored, and one of them loses its disk": ["n1", "n3"],
-  "two are restored, and the third loses its disk": ["n1", "n2"],
-  "one is restored, and another loses its disk": ["n1"],
-  "one is restored, and loses its disk": ["n3"],
-};
+const SCENARIOS = {
+  "the coordinator loses its disk": { voted: [], lost: "n1" },
+  "another member loses its disk": { voted: [], lost: "n3" },
+  "two have voted without a bootstrap, and one loses its disk": { voted: ["n1", "n3"], lost: "n3" },
+  "two have voted without a bootstrap, and the third loses its disk": {
+    voted: ["n1", "n2"],
+    lost: "n3",
+  },
+  "all have voted without a bootstrap": { voted: VOTERS, lost: "n3" },
+} satisfies Record<string, Scenario>;
 
-function withVoters(self: AdmissionState): AdmissionState {
-  return { ...self, configuration: { ...noConfiguration, voters: VOTERS }, snapshotVoters: VOTERS };
-}
-
-function boot(id: string, directory: string, stored: StoredIdentity): Server {
-  const data = { directory, run: directory, found: 1, writes: 1, earlier: [] };
-  const joins = { bootstrapMembers: [], bootstrapHash: "", isAlone: false };
-  const self = admission.started({ id, data, stored, ...joins });
-  return { self: directory === "restored" ? withVoters(self) : self, durable: stored, hadId: {} };
+function boot(id: string, directory: Directory, code: Code, found?: StoredIdentity): Server {
+  const writes = directory === "voted" ? 2 : 1;
+  const data = { directory, run: directory, found: writes, writes, earlier: [] };
+  const isWiped = directory === "wiped";
+  const stored = found ?? { peers: {}, ...(!isWiped && { backup: "monday" }) };
+  const voters = isWiped ? [] : VOTERS;
+  const bootstrap = { bootstrapMembers: voters, bootstrapHash: voters.join(), isAlone: false };
+  const self = code.started({ id, data, stored, ...bootstrap });
+  const configuration = { ...noConfiguration, voters };
+  return { self: { ...self, configuration, hasTerm: !isWiped }, durable: stored };
 }
 
 const takesPart = ({ self }: Server) => self.blank === null && self.excluded === null;
+const isFirst = ({ self }: Server) => ["restored", "voted"].includes(self.data.directory);
 
 function recordOf({ id, data, stored }: AdmissionState) {
   const met = [...Object.entries(stored.peers), [id, data] as const];
@@ -63,21 +71,11 @@ function recordOf({ id, data, stored }: AdmissionState) {
   return { id: "second", incarnations, isLogged: true };
 }
 
-function inputs(id: string, server: Server): string[] {
-  const { data, stored, snapshotVoters } = server.self;
-  const all = VOTERS.filter((it) => it !== id).map((it) => `tell ${it}`);
-  if (takesPart(server) && Object.keys(stored.peers).length > 0)
-    all.push(snapshotVoters.length === 0 ? "install" : "record");
-  if (id === "n1") all.push("crash");
-  if (id === "n3" && data.directory !== "wiped") all.push("wipe");
-  return all;
-}
-
-function introductionOf(server: Server, to: string, { invites }: Code): Introduction {
-  const isMember = server.self.snapshotVoters.length > 0 && (invites?.(server, to) ?? true);
-  const whole = admission.introduction(server.self, to, isMember ? "voter" : null);
-  const { mustHear, ...unconditional } = whole;
-  return invites ? unconditional : whole;
+function healthyInputs(id: string, server: Server): string[] {
+  const { cluster, peers } = server.self.stored;
+  const mayLead = takesPart(server) && (cluster !== undefined || Object.keys(peers).length > 0);
+  const told = VOTERS.filter((it) => it !== id).map((it) => `tell ${it}`);
+  return mayLead ? [...told, "record"] : told;
 }
 
 function become(server: Server, next: AdmissionState, code: Code): Server {
@@ -85,49 +83,50 @@ function become(server: Server, next: AdmissionState, code: Code): Server {
   const { witnessed, ...stored } = next.stored;
   const durable = code.mustBeDurable(server.self, next) ? stored : server.durable;
   const excluded = next.excluded && "excluded";
-  return { ...server, self: { ...next, stored, excluded, witnesses: {} }, durable };
+  return { self: { ...next, stored, excluded, witnesses: {} }, durable };
 }
 
 function afterInput(server: Server, input: string, code: Code): Server {
   const { self, durable } = server;
-  if (input === "wipe") return boot(self.id, "wiped", { peers: {} });
-  if (input === "crash") return boot(self.id, self.data.directory, durable);
-  if (input === "install") return { ...server, self: withVoters(self) };
+  if (input === "wipe") return boot(self.id, "wiped", code);
+  if (input === "restore") return boot(self.id, "restored again", code);
+  if (input === "crash") return boot(self.id, self.data.directory as Directory, code, durable);
   return become(server, admission.afterRecord(self, recordOf(self)), code);
 }
 
-/** The history has the directories of `n3` from which a peer has taken Raft's messages. */
+/** The history has the directories of `lost` from which a peer has taken Raft's messages. */
 type Restore = Protocol<Server, Peer, string, string, readonly string[]>;
 
-function protocolOf(restored: readonly string[], code: Code = admission): Restore {
-  const first = (id: string) =>
-    restored.includes(id)
-      ? boot(id, "restored", { peers: {}, backup: "monday" })
-      : boot(id, "empty", { peers: {} });
+function protocolOf({ voted, lost }: Scenario, code: Code = admission): Restore {
+  const first = (id: string) => boot(id, voted.includes(id) ? "voted" : "restored", code);
   return {
     processes: sorted(Object.fromEntries(VOTERS.map((id) => [id, first(id)]))),
-    inputs,
+    inputs: (id, server) => [
+      ...healthyInputs(id, server),
+      ...(id === "n2" ? ["crash"] : []),
+      ...(id === lost && isFirst(server) ? ["wipe", "restore"] : []),
+    ],
     step(id, server, event) {
       if (event.kind === "message") {
         const { id: from, data, identity } = event.message;
         const { next: self, refusal } = code.meet(server.self, event.message);
-        const keeps = code.invites && id === "n2" && from === "n1";
-        const hadId = keeps ? { n1: identity?.cluster !== undefined } : server.hadId;
-        const next = sorted({ ...become(server, self, code), hadId });
-        const passes = refusal === null && takesPart(next) && identity?.founding === undefined;
-        return { next, seen: passes && from === "n3" ? [data!.directory] : [] };
+        const next = sorted(become(server, self, code));
+        const passes = refusal === null && takesPart(next) && identity.founding === undefined;
+        return { next, seen: passes && from === lost ? [data.directory] : [] };
       }
       const [input, to] = event.input.split(" ") as [string, string];
       if (input !== "tell") return { next: sorted(afterInput(server, input, code)) };
-      const message = { id, data: server.self.data, identity: introductionOf(server, to, code) };
+      const { self } = server;
+      const role = self.configuration.voters.includes(to) ? "voter" : null;
+      const message = { id, data: self.data, identity: admission.introduction(self, to, role) };
       return { next: server, sent: [{ to, message: sorted(message) }] };
     },
     history: { initial: [], after: (all, directory) => [...new Set([...all, directory])].sort() },
     always: {
       [SECOND_DISK]: { over: "history", holds: (all) => all.length <= 1 },
-      "only the wiped disk is ever excluded": {
+      "only a second disk is ever excluded": {
         over: "process",
-        holds: ({ self }) => self.excluded === null || self.data.directory === "wiped",
+        holds: (it) => it.self.excluded === null || !isFirst(it),
       },
     },
   };
@@ -141,53 +140,71 @@ async function expectExhausted(protocol: Restore): Promise<void> {
   expect({ verdict, unreached, gaps }).toEqual({ verdict: "exhausted", unreached: [], gaps: [] });
 }
 
-it.each(Object.entries(RESTORED))("all holds if %s", (_, restored) =>
+const waitsForId = (directory: Directory) =>
+  ({
+    over: "process",
+    holds: ({ self }: Server) => self.data.directory === directory && awaitsId(self),
+  }) as const;
+
+it.each(Object.entries<Scenario>(SCENARIOS))("all holds if %s", (_, scenario) =>
   expectExhausted({
-    ...protocolOf(restored),
+    ...protocolOf(scenario),
     sometimes: {
-      "the wiped disk waits for a new id": { over: "process", holds: ({ self }) => awaitsId(self) },
-      "all three are bound": {
+      "the wiped disk waits for a new id": waitsForId("wiped"),
+      "the second restore waits for a new id": waitsForId("restored again"),
+      "a second restore takes the place of a first that never took part": {
         over: "process",
-        holds: ({ self }) => Object.keys(self.stored.cluster?.incarnations ?? {}).length === 3,
+        holds: (it) => it.self.data.directory === "restored again" && takesPart(it),
       },
     },
   }),
 );
 
-it.each([
-  { restored: ["n1"], running: VOTERS },
-  { restored: ["n1", "n2"], running: VOTERS },
-  { restored: ["n1", "n2"], running: ["n1", "n2"] },
-])("$running get an id in every fair run, if $restored are restored", ({ restored, running }) =>
-  expectExhausted({
-    ...protocolOf(restored),
-    inputs: (id, server) =>
-      inputs(id, server).filter((it) => running.includes(id) && it !== "wipe" && it !== "crash"),
-    eventually: {
-      "all have an id": {
-        over: "all",
-        holds: (all) => running.every((id) => all[id]?.self.stored.cluster !== undefined),
+it.each([[[]], [["n1"]], [["n2", "n3"]]])(
+  "all get an id in every fair run, if %j have voted without a bootstrap",
+  (voted) =>
+    expectExhausted({
+      ...protocolOf({ voted, lost: "n3" }),
+      inputs: healthyInputs,
+      eventually: {
+        "all have an id": {
+          over: "all",
+          holds: (all) => VOTERS.every((id) => all[id]?.self.stored.cluster !== undefined),
+        },
       },
-    },
-  }),
+    }),
 );
 
-it.each<[string, Partial<Code>]>([
-  ["one restored server's word lets an empty one in", { invites: () => true }],
+it.each<[string, keyof typeof SCENARIOS, Partial<Code>]>([
   [
-    "a restored server invites an empty one as soon as it has a cluster id",
-    { invites: ({ self }) => self.stored.cluster !== undefined },
+    "a restored server starts without a bootstrap",
+    "another member loses its disk",
+    {
+      started: (start) => ({
+        ...admission.started(start),
+        ...(start.stored.backup && { blank: null }),
+      }),
+    },
   ],
   [
-    "a restored server invites an empty one if it has heard all others without a cluster id",
-    { invites: ({ hadId }) => hadId["n1"] === false },
+    "an empty server takes the place of an unknown voter",
+    "all have voted without a bootstrap",
+    {
+      meet: (self, { identity, ...peer }) =>
+        admission.meet(self, {
+          ...peer,
+          identity: { ...identity, isMember: true, isNewVoter: true },
+        }),
+    },
   ],
   [
     "a crash before the first record forgets a directory",
+    "all have voted without a bootstrap",
     { mustBeDurable: (before, next) => before.stored.cluster !== next.stored.cluster },
   ],
-])("a seeded bug is caught: %s", async (_, bug) => {
-  const protocol = protocolOf(VOTERS, { ...admission, ...bug });
-  const { violation } = await checkProtocol(protocol, { messages: 1 });
+])("a seeded bug is caught: %s", async (_, scenario, bug) => {
+  const protocol = protocolOf(SCENARIOS[scenario], { ...admission, ...bug });
+  const always = { [SECOND_DISK]: protocol.always![SECOND_DISK]! };
+  const { violation } = await checkProtocol({ ...protocol, always }, { messages: 1 });
   expect(violation?.property).toBe(SECOND_DISK);
 });

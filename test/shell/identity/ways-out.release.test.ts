@@ -199,29 +199,11 @@ it("another backup: restore the minority from the file of the others", async () 
     "empty the directories of the minority, and restore",
   );
   expect(waysOut(await site.troubleOf("n3"))).toContain("same-backup");
-  await site.write(1, TWO);
-  const total = await site.serves(TWO);
   await site.stop(["n3"]);
   site.erase("n3");
   await site.restoreOne(monday, "n3");
   await site.start(["n3"]);
-  expect(await site.serves()).toBe(total);
-});
-
-it("an empty directory under the name of a restored voter: replace it", async () => {
-  const site = await Site.serving(THREE);
-  const total = await site.serves();
-  const file = site.path("backup");
-  await site.atLeader((it) => backupServer(file, it, { cluster: site.cluster, machine: sum }));
-  await site.stop();
-  for (const id of TWO) await site.restoreOne(file, id);
-  await site.start(TWO);
-  await site.serves(TWO);
-  await site.start(["n3"]);
-  expect(await site.troubleOf("n3")).toMatch(/that n3 has not founded.*if it has none, replace n3/);
-  expect(waysOut(await site.troubleOf("n3"))).toContain("replace");
-  await site.replace("n3");
-  expect(await site.serves()).toBe(total);
+  expect(await site.serves()).toBe(2);
 });
 
 it("a directory of another owner, in use or with other files: give the right one", async () => {
