@@ -40,6 +40,8 @@ const DRILLS = {
   "replaced-copies": "all names return, and then a majority starts on copies of its earlier disks",
   "stray-copy": "copies of all disks run elsewhere, and then one of them dials the real servers",
   "foreign-disk": "a server starts on the disk of another server or cluster",
+  "swapped-disks": "two servers start on each other's disks",
+  "cut-log": "the log of a stopped server loses its end",
   "damaged-file": "a file of a stopped server is changed or cut short",
   "wrong-state": "the state of one replica changes without a command",
   outage: "one server is down or cut off, or its disk hangs, until the others have served",
@@ -48,7 +50,8 @@ const DRILLS = {
   "lost-in-change": "a server is lost for good while the members change",
   "cold-start": "all servers lose their power, and start from what is durable",
   "lost-majority": "a new cluster is restored from the directory of one server",
-  "late-restore": "after a restore, members start late or empty, and one may lose its disk",
+  "late-restore":
+    "after a restore, members start late, and one loses its disk or is restored again",
 } as const;
 
 /** The kinds of incidents, with their descriptions. `simulate` takes them as `faults`. */
@@ -66,6 +69,8 @@ export const LEAST_SERVERS: Readonly<Partial<Record<IncidentKind, number>>> = {
   "old-copy": 2,
   "stray-copy": 2,
   "foreign-disk": 2,
+  "swapped-disks": 2,
+  "cut-log": 3,
   "returning-name": 3,
   "replaced-copies": 3,
   "wiped-founder": 3,

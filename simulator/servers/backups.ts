@@ -75,16 +75,22 @@ export function* restore(old: Site, { bytes, index }: Backup, isUneven: boolean)
   const site = new Site({ ...old.options, name: "restored", founders, hasUpgrade: false, origin });
   const members = Object.fromEntries(site.addresses(founders));
   stage.trace(`a new cluster is restored from the backup of entry ${index}`, "restores");
-  for (const computer of site.computers) {
+  const restoreOn = function* (computer: Computer): Script {
     const machine = unwatchedMachine(computer, MACHINE);
     const options = { id: computer.id, cluster: site.name, members, dataDir: DATA, machine };
     computer.volume.disk.link("/backup", new File(bytes));
     yield* computer.tool("restore", (it) => it.restoreDirectory("/backup", options));
     computer.end("lost");
-  }
+  };
+  for (const computer of site.computers) yield* restoreOn(computer);
   stage.spawn(new Operator(site).rounds());
-  if (isUneven) yield* startUnevenly(site, chance);
+  if (isUneven) yield* startUnevenly(site, chance, restoreOn);
   yield* healthy(site);
+  const [first, last] = [Math.min(...site.log.leaders.keys()), Math.max(...old.log.leaders.keys())];
+  if (first <= last) {
+    const what = `the restored cluster has a leader in term ${first}, and the old one in ${last}`;
+    stage.find("Answers Are True", `fencing tokens do not rise: ${what}`);
+  }
   const inspect: Attempt = (run, done) =>
     read(run, (outcome) => {
       done(outcome);

@@ -11,7 +11,14 @@ import { amongFaults, backlog, catchUp, isSpare, loseInChanges, outage } from ".
 import { Site } from "./site.ts";
 import type { Script } from "./stage.ts";
 import { cutPower } from "./sudden-incidents.ts";
-import { copyOfVolume, DATA, emptyVolume, type Volume } from "./volume.ts";
+import {
+  copyOfVolume,
+  DATA,
+  emptyVolume,
+  recordStarts,
+  segmentsOn,
+  type Volume,
+} from "./volume.ts";
 
 /** Within so many milliseconds, says the manual, all peers have stored what they saw of a write. */
 const MARKS_MS = 1100;
@@ -174,6 +181,41 @@ function* damageFile(fault: FaultContext): Script {
   yield* untilBack(fault);
 }
 
+function* swapDisks(fault: FaultContext): Script {
+  const { stage, site, target, chance } = fault;
+  if (site.computers.length < 2) return skip(fault);
+  const other = chance.pick(site.computers.filter((it) => it !== target));
+  stage.count("disks swapped");
+  for (const computer of [target, other]) {
+    computer.end("kill");
+    computer.volume.flaw = `the disk of ${computer.id}`;
+  }
+  const own = target.volume;
+  mount(fault, target, other.volume, false);
+  mount(fault, other, own, false);
+  yield* amongFaults(fault);
+  yield* untilMended(site);
+}
+
+/** A cut between two records leaves a log that is sound in itself. */
+function* cutLog(fault: FaultContext): Script {
+  const { stage, target, chance } = fault;
+  if (!isSpare(fault)) return skip(fault);
+  yield* leaveMarks(fault);
+  const volume = copyOfVolume(target.volume, null);
+  const path = segmentsOn(volume.disk).at(-1);
+  const bytes = path && volume.disk.fileAt(path)?.bytes;
+  if (!bytes) return skip(fault);
+  const at = chance.pick(recordStarts(bytes)) + chance.pick([0, 0, chance.below(40)]);
+  const how = chance.pick(["cut short", "zeroed"]);
+  const rest = how === "zeroed" ? Buffer.from(bytes).fill(0, at) : bytes.subarray(0, at);
+  volume.disk.link(path, new File(rest));
+  stage.trace(`the log of ${target.id} is ${how} from byte ${at} of ${path}`, "logs cut");
+  mount(fault, target, volume, true);
+  // The last record may be one that the server has not yet reported as durable.
+  yield* untilBack(fault);
+}
+
 function* skewState(fault: FaultContext): Script {
   const { stage, site, target, lasts } = fault;
   const { digest, form } = site.program;
@@ -201,6 +243,8 @@ export const DRILLS: Readonly<
   "replaced-copies": putBackReplacedCopies,
   "stray-copy": runStrayCopy,
   "foreign-disk": mountForeignDisk,
+  "swapped-disks": swapDisks,
+  "cut-log": cutLog,
   "damaged-file": damageFile,
   "wrong-state": skewState,
   outage,

@@ -163,7 +163,10 @@ export class Operator {
     computer.end("kill");
     computer.volume = own;
     computer.mistake = null;
-    return true;
+    own.flaw = null;
+    // After a swap, another server has that disk.
+    const other = this.#site.computers.find((it) => it !== computer && it.volume === own);
+    return other === undefined || this.#mountOwn(other);
   }
 
   #emptyAll(): boolean {

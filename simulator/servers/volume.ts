@@ -40,6 +40,14 @@ export function segmentsOn(disk: Disk): readonly string[] {
   return paths.filter((path) => disk.fileAt(path)?.bytes.subarray(0, 8).some(Boolean));
 }
 
+/** Where the records of a segment begin. Each begins with the same eight bytes. */
+export function recordStarts(segment: Buffer): readonly number[] {
+  const salt = segment.subarray(0, 8);
+  const starts: number[] = [];
+  for (let at = 0; at >= 0; at = segment.indexOf(salt, at + 1)) starts.push(at);
+  return starts;
+}
+
 /** Whether a power cut would leave the log as it can be read now. */
 export function isLogDurable(disk: Disk): boolean {
   const isWhole = (path: string): boolean => {

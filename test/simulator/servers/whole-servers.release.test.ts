@@ -45,13 +45,15 @@ const SIGNS: Record<IncidentKind, string> = {
   "old-copy": "disks put back",
   "stray-copy": "stray copies",
   "foreign-disk": "disks put back",
+  "swapped-disks": "disks put back",
+  "cut-log": "servers replaced",
   "damaged-file": "servers replaced",
   "wrong-state": "servers replaced",
   outage: "outages",
   "catch-up": "snapshots installed",
   "cold-start": "power cuts",
   "lost-majority": "restores",
-  "late-restore": "disks lost after a restore",
+  "late-restore": "second restores",
   "replaced-copies": "copies of replaced disks",
 };
 
