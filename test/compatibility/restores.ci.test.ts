@@ -14,7 +14,8 @@ type Shell = typeof today;
 
 const THREE = ["n1", "n2", "n3"];
 const shared = suiteFolder();
-const common = { machine: sum, timing: { electionTimeout: 300 }, logger: { error() {} } };
+const logger = { info() {}, warn() {}, error() {} };
+const common = { machine: sum, timing: { electionTimeout: 300 }, logger };
 let earlier: Shell;
 
 beforeAll(async () => {

@@ -9,7 +9,9 @@ import {
   truncateSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
+import { listSegments, segmentPath } from "../../../shell/storage/segment-format.ts";
+import { recordStarts } from "../../../simulator/servers/volume.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Fault, Injected, Prng } from "../fault.ts";
 import type { Server } from "../server.ts";
@@ -19,6 +21,11 @@ import { Violation } from "../violation.ts";
 function copy(from: string, to: string): void {
   cpSync(from, to, { recursive: true });
   sync(to);
+}
+
+function move(from: string, to: string): void {
+  copy(from, to);
+  rmSync(from, { recursive: true });
 }
 
 function sync(directory: string): void {
@@ -51,6 +58,25 @@ function damage(directory: string, random: Prng): string {
   }
 }
 
+/** Cuts the log at the start of one of its last records, or inside it; gives what was done. */
+function cutLog(directory: string, random: Prng): string {
+  const path = listSegments(directory)
+    .map((number) => segmentPath(directory, number))
+    .findLast((it) => readFileSync(it).subarray(0, 8).some(Boolean)) as string;
+  const at = random.oneOf(recordStarts(readFileSync(path)).slice(-8)) + random.oneOf([0, 20]);
+  truncateSync(path, at);
+  return `${basename(path)} is cut off at byte ${at}`;
+}
+
+/** Kills two servers, and gives each the directory of the other. They are on different disks. */
+async function swap(one: Server, other: Server): Promise<void> {
+  await Promise.all([one.kill(), other.kill()]);
+  const parked = join(one.disk.directory, "parked");
+  move(one.disk.data, parked);
+  move(other.disk.data, one.disk.data);
+  move(parked, other.disk.data);
+}
+
 /** Starts a server on data that it must not take, and waits until it says so. */
 async function isRefused(cluster: Cluster, server: Server, data: string): Promise<string> {
   const outcome = await cluster.startOutcome(server, false);
@@ -66,8 +92,7 @@ async function rollBack(cluster: Cluster, server: Server, old: string): Promise<
   copy(data, latest);
   const put = (from: string): void => {
     rmSync(data, { recursive: true });
-    copy(from, data);
-    rmSync(from, { recursive: true });
+    move(from, data);
   };
   put(old);
   const why = await isRefused(cluster, server, "an old copy of its data");
@@ -111,6 +136,44 @@ export const directoryFaults: readonly Fault[] = [
       };
       const end = outcome.kind === "well" ? "changes nothing" : `refused: ${outcome.why}`;
       return { what: `${server.id}: ${done}: ${end}`, heal };
+    },
+  },
+  {
+    name: "a log is cut short",
+    staysAvailable: true,
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
+      await server.process?.end("SIGTERM");
+      const done = cutLog(server.disk.data, random);
+      sync(server.disk.data);
+      const why = await isRefused(cluster, server, `a log whose ${done}`);
+      if (!why.includes("by a server with an empty directory"))
+        throw new Violation(`${server.id} names no way out: ${why}`);
+      server.hasOwnData = false;
+      const heal = async (): Promise<void> => {
+        await server.kill();
+        rmSync(server.disk.data, { recursive: true });
+        await cluster.bringBack(server);
+      };
+      return { what: `${server.id}: ${done}: ${why}`, heal };
+    },
+  },
+  {
+    name: "two servers get each other's data directories",
+    staysAvailable: false,
+    inject: async (cluster, random) => {
+      const server = await random.server(cluster);
+      const other = random.oneOf(cluster.servers.filter((it) => it !== server));
+      await swap(server, other);
+      const whys = [
+        await isRefused(cluster, server, `the data of ${other.id}`),
+        await isRefused(cluster, other, `the data of ${server.id}`),
+      ];
+      const heal = async (): Promise<void> => {
+        await swap(server, other);
+        await cluster.startAll();
+      };
+      return { what: whys.join("; "), heal };
     },
   },
   {
@@ -172,8 +235,7 @@ export const directoryFaults: readonly Fault[] = [
       const heal = async (): Promise<void> => {
         await server.kill();
         rmSync(server.disk.data, { recursive: true });
-        copy(own, server.disk.data);
-        rmSync(own, { recursive: true });
+        move(own, server.disk.data);
         await cluster.start(server);
       };
       return { what: `${server.id}: ${why}`, heal };
