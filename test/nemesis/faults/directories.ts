@@ -147,7 +147,7 @@ export const directoryFaults: readonly Fault[] = [
       const done = cutLog(server.disk.data, random);
       sync(server.disk.data);
       const why = await isRefused(cluster, server, `a log whose ${done}`);
-      if (!why.includes("by a server with an empty directory"))
+      if (!why.includes("start it on an empty directory"))
         throw new Violation(`${server.id} names no way out: ${why}`);
       server.hasOwnData = false;
       const heal = async (): Promise<void> => {

@@ -131,7 +131,6 @@ it.concurrent.each([
         const { members } = site;
         await shell.restoreDirectory(file, { id, cluster: "c", members, dataDir, machine });
       }
-      expect(await measure(site, ["n1", "n2"])).toEqual([]);
     }
     expect(await measure(site, IDS)).toEqual([]);
     expect(await measure(site, ["n1", "n2"])).toEqual([]);

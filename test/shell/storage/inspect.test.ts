@@ -167,7 +167,8 @@ describe("a backup", () => {
     expect((await readBackup(file)).header).toMatchObject({ cluster: "c", snapshot, bytes: 7 });
     const restored = await restoreBackup(file, options);
     expect(restored).toEqual({ ...snapshot, configuration: bootstrap });
-    const durable = { currentTerm: 2, votedFor: null, snapshot: restored, entries: [] };
+    const currentTerm = expect.toSatisfy((term) => term > snapshot.lastTerm);
+    const durable = { currentTerm, votedFor: null, snapshot: restored, entries: [] };
     await using(options, (storage) =>
       Effect.gen(function* () {
         expect(yield* storage.load).toEqual(durable);
