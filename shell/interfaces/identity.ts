@@ -31,7 +31,7 @@ export interface ClusterIdentity {
   readonly id: string;
   /** The incarnation of each member. From the first term on, a name is bound once. */
   readonly incarnations: Readonly<Record<ServerId, string>>;
-  /** The log holds identity records. */
+  /** The log holds identity records. After a restore: it holds the one with `floor`. */
   readonly isLogged: boolean;
   /** The first incarnation of each bootstrap member that got another before the first term. */
   readonly replaced?: Readonly<Record<ServerId, string>>;

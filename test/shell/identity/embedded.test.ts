@@ -67,6 +67,25 @@ it("a restore closes all sessions, and the machine's own counter continues above
   await server.stop();
 });
 
+it("the record for `afterRestore` stays due when another record is applied before it", () => {
+  const controller = new AdmissionController(
+    {
+      ...{ fail: () => {}, isRemoved: () => false, log: () => {}, exclude: () => {} },
+      store: { read: () => ({ peers: {} }), write: () => {} },
+      own: () => ({ directory: "d", run: "r", found: 1, writes: 1 }),
+      wallClock: () => 0,
+    },
+    { id: "n1", bootstrapMembers: ["n1"], bootstrapHash: "n1", isAlone: true },
+    "monday",
+  );
+  controller.configured(bootstrap);
+  controller.applied({ id: "r", incarnations: {}, ledger: {} });
+  const due = controller.due(false);
+  expect(due).toEqual({ id: "r", incarnations: {}, floor: expect.any(Number) });
+  controller.applied(due!);
+  expect(controller.due(true)).toBeNull();
+});
+
 it("a leader without an id takes that of a member, and binds only who is there", () => {
   let now = 0;
   const dataOf = (id: string) => ({ directory: `d-${id}`, run: `r-${id}`, found: 5, writes: 5 });
