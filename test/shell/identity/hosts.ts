@@ -238,6 +238,8 @@ export class Site {
     const [newest] = ends.toSorted((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex);
     const file = this.path("backup");
     await backupDirectory(file, { dataDir: newest?.dataDir as string, machine: sum });
+    // The first start needs all members, so only the hosts that exist are listed.
+    for (const id in this.addresses) if (!this.ids.includes(id)) delete this.addresses[id];
     for (const id of this.ids) await this.restoreOne(file, id);
     await this.start(this.ids);
   }
