@@ -36,6 +36,17 @@ function withStrays(members: string[], copies: string[], real: number, rehearsal
   return { bootstrapMembers: members, disks, mistakes, restarts: 1, messages: 1, witnesses };
 }
 
+/** `n3` is restored from another backup than the others. Each directory has so many writes. */
+function withTwoBackups(writes: number) {
+  const disks = each((id) => {
+    const backup = id === "n3" ? "tuesday" : "monday";
+    const stored = { peers: {}, backup };
+    return { ...emptyDisk(`restored/${id}`), writes, stored, ghostLog: backup };
+  });
+  const mistakes = { n2: ["restart"], n3: ["restart"] } as const;
+  return { bootstrapMembers, disks, leader: "n1", mistakes, restarts: 1, messages: 1 };
+}
+
 interface Check extends Scenario {
   readonly messages: number;
   readonly witnesses: Readonly<Record<string, (server: Server) => boolean>>;
@@ -174,15 +185,11 @@ export const SCENARIOS = {
     },
   },
   "servers are restored from two backups": {
-    bootstrapMembers,
-    disks: each((id) => {
-      const backup = id === "n3" ? "tuesday" : "monday";
-      return { ...emptyDisk(`restored/${id}`), stored: { peers: {}, backup }, ghostLog: backup };
-    }),
-    leader: "n1",
-    mistakes: { n2: ["restart"], n3: ["restart"] },
-    restarts: 1,
-    messages: 1,
+    ...withTwoBackups(1),
+    witnesses: { "an id is promised": (it) => it.self.stored.promised !== undefined },
+  },
+  "servers of two backups have voted without a bootstrap": {
+    ...withTwoBackups(2),
     witnesses: { "a follower learns the id": (it) => it.self.id === "n2" && hasId(it) },
   },
 } as const satisfies Record<string, Check>;
