@@ -25,7 +25,7 @@ const SECOND_DISK = "no id takes part from a second disk";
 type Code = Pick<typeof admission, "started" | "meet" | "mustBeDurable">;
 
 /** `voted` is a restored directory with which 0.10.0 has voted, without a bootstrap. */
-type Directory = "restored" | "voted" | "restored again" | "wiped";
+type Directory = "restored" | "voted" | "restored again" | "of another backup" | "wiped";
 
 interface Server {
   readonly self: AdmissionState;
@@ -54,7 +54,8 @@ function boot(id: string, directory: Directory, code: Code, found?: StoredIdenti
   const writes = directory === "voted" ? 2 : 1;
   const data = { directory, run: directory, found: writes, writes, earlier: [] };
   const isWiped = directory === "wiped";
-  const stored = found ?? { peers: {}, ...(!isWiped && { backup: "monday" }) };
+  const backup = directory === "of another backup" ? "tuesday" : "monday";
+  const stored = found ?? { peers: {}, ...(!isWiped && { backup }) };
   const voters = isWiped ? [] : VOTERS;
   const bootstrap = { bootstrapMembers: voters, bootstrapHash: voters.join(), isAlone: false };
   const self = code.started({ id, data, stored, ...bootstrap });
@@ -90,6 +91,7 @@ function afterInput(server: Server, input: string, code: Code): Server {
   const { self, durable } = server;
   if (input === "wipe") return boot(self.id, "wiped", code);
   if (input === "restore") return boot(self.id, "restored again", code);
+  if (input === "misrestore") return boot(self.id, "of another backup", code);
   if (input === "crash") return boot(self.id, self.data.directory as Directory, code, durable);
   return become(server, admission.afterRecord(self, recordOf(self)), code);
 }
@@ -104,7 +106,7 @@ function protocolOf({ voted, lost }: Scenario, code: Code = admission): Restore 
     inputs: (id, server) => [
       ...healthyInputs(id, server),
       ...(id === "n2" ? ["crash"] : []),
-      ...(id === lost && isFirst(server) ? ["wipe", "restore"] : []),
+      ...(id === lost && isFirst(server) ? ["wipe", "restore", "misrestore"] : []),
     ],
     step(id, server, event) {
       if (event.kind === "message") {
@@ -124,6 +126,10 @@ function protocolOf({ voted, lost }: Scenario, code: Code = admission): Restore 
     history: { initial: [], after: (all, directory) => [...new Set([...all, directory])].sort() },
     always: {
       [SECOND_DISK]: { over: "history", holds: (all) => all.length <= 1 },
+      "another backup never takes part": {
+        over: "process",
+        holds: (it) => it.self.data.directory !== "of another backup" || !takesPart(it),
+      },
       "only a second disk is ever excluded": {
         over: "process",
         holds: (it) => it.self.excluded === null || !isFirst(it),

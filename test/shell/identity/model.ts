@@ -135,6 +135,12 @@ export function ranOn(
 const nameOf = (process: string): string => process.replace("'", "");
 const isCopy = (process: string): boolean => process.endsWith("'");
 
+/**
+ * A copy for code that reads optional fields which a scenario may never set. On its own
+ * objects, the checker would report each of those as a misspelt name.
+ */
+const plain = <A>(value: A): A => JSON.parse(JSON.stringify(value));
+
 const isBootstrapped = (log: string): boolean => log.includes("#");
 const hasReplaced = ({ self }: Server, other: Server): boolean =>
   self.stored.cluster?.replaced?.[other.self.id] === other.self.data.directory;
@@ -173,7 +179,9 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
     identity: code.introduction(self, to, bootstrapMembers.includes(to) ? "voter" : "learner"),
     ghostLog,
   });
-  const admits = (one: Server, other: Server): boolean =>
+  const admitsUnlessReplaced = (one: Server, other: Server): boolean =>
+    hasReplaced(one, other) ||
+    hasReplaced(other, one) ||
     code.meet(one.self, { id: other.self.id, ...messageOf(other, one.self.id) }).refusal === null;
 
   const suffer = (id: string, server: Server, mistake: Mistake): Server => {
@@ -346,7 +354,7 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
         over: "step",
         holds: ({ before: { self }, event, next }) => {
           if (event.kind !== "message" || isCopy(event.from) || self.data.writes > 2) return true;
-          const { seen } = event.message.identity;
+          const { seen } = plain(event.message.identity);
           const knows = seen?.directory === self.data.directory && seen.writes > 2;
           return !knows || next.self.excluded !== null;
         },
@@ -379,9 +387,7 @@ export function identityProtocol(scenario: Scenario, code: Code = rightCode): Id
           !(one.ghostIsHealthy && other.ghostIsHealthy) ||
           one.ghostLog === null ||
           one.ghostLog !== other.ghostLog ||
-          hasReplaced(one, other) ||
-          hasReplaced(other, one) ||
-          admits(one, other),
+          admitsUnlessReplaced(plain(one), plain(other)),
       },
     },
   };

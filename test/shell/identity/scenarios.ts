@@ -36,17 +36,6 @@ function withStrays(members: string[], copies: string[], real: number, rehearsal
   return { bootstrapMembers: members, disks, mistakes, restarts: 1, messages: 1, witnesses };
 }
 
-/** `n3` is restored from another backup than the others. Each directory has so many writes. */
-function withTwoBackups(writes: number) {
-  const disks = each((id) => {
-    const backup = id === "n3" ? "tuesday" : "monday";
-    const stored = { peers: {}, backup };
-    return { ...emptyDisk(`restored/${id}`), writes, stored, ghostLog: backup };
-  });
-  const mistakes = { n2: ["restart"], n3: ["restart"] } as const;
-  return { bootstrapMembers, disks, leader: "n1", mistakes, restarts: 1, messages: 1 };
-}
-
 interface Check extends Scenario {
   readonly messages: number;
   readonly witnesses: Readonly<Record<string, (server: Server) => boolean>>;
@@ -185,11 +174,17 @@ export const SCENARIOS = {
     },
   },
   "servers are restored from two backups": {
-    ...withTwoBackups(1),
-    witnesses: { "an id is promised": (it) => it.self.stored.promised !== undefined },
-  },
-  "servers of two backups have voted without a bootstrap": {
-    ...withTwoBackups(2),
+    bootstrapMembers,
+    disks: each((id) => {
+      const backup = id === "n3" ? "tuesday" : "monday";
+      // They have voted under 0.10.0. `admission-restores.release.test.ts` has the first start.
+      const stored = { peers: {}, backup };
+      return { ...emptyDisk(`restored/${id}`), writes: 2, stored, ghostLog: backup };
+    }),
+    leader: "n1",
+    mistakes: { n2: ["restart"], n3: ["restart"] },
+    restarts: 1,
+    messages: 1,
     witnesses: { "a follower learns the id": (it) => it.self.id === "n2" && hasId(it) },
   },
 } as const satisfies Record<string, Check>;
@@ -212,6 +207,12 @@ function withSortedKeys({ processes, step, history, ...rest }: IdentityProtocol)
   };
 }
 
+/** For a scenario in which no server writes, so that the history stays empty. */
+function withoutHistory({ history, always = {}, ...rest }: IdentityProtocol): IdentityProtocol {
+  const kept = Object.entries(always).filter(([, { over }]) => over !== "history");
+  return { ...rest, always: Object.fromEntries(kept) };
+}
+
 /** The arguments of `checkProtocol`. */
 export function checkOf(check: Check, code?: Code): readonly [IdentityProtocol, ProtocolBounds] {
   const sometimes = Object.fromEntries(
@@ -219,8 +220,7 @@ export function checkOf(check: Check, code?: Code): readonly [IdentityProtocol, 
       ([name, holds]) => [name, { over: "process", holds }] as const,
     ),
   );
-  return [
-    { ...withSortedKeys(identityProtocol(check, code)), sometimes },
-    { messages: check.messages },
-  ];
+  const protocol = { ...withSortedKeys(identityProtocol(check, code)), sometimes };
+  const mayWrite = !check.isIdle && Object.values(check.disks).some(({ writes }) => writes < 3);
+  return [mayWrite ? protocol : withoutHistory(protocol), { messages: check.messages }];
 }
