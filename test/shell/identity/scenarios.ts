@@ -177,7 +177,9 @@ export const SCENARIOS = {
     bootstrapMembers,
     disks: each((id) => {
       const backup = id === "n3" ? "tuesday" : "monday";
-      return { ...emptyDisk(`restored/${id}`), stored: { peers: {}, backup }, ghostLog: backup };
+      // They have voted under 0.10.0. `admission-restores.release.test.ts` has the first start.
+      const stored = { peers: {}, backup };
+      return { ...emptyDisk(`restored/${id}`), writes: 2, stored, ghostLog: backup };
     }),
     leader: "n1",
     mistakes: { n2: ["restart"], n3: ["restart"] },
@@ -205,6 +207,12 @@ function withSortedKeys({ processes, step, history, ...rest }: IdentityProtocol)
   };
 }
 
+/** For a scenario in which no server writes, so that the history stays empty. */
+function withoutHistory({ history, always = {}, ...rest }: IdentityProtocol): IdentityProtocol {
+  const kept = Object.entries(always).filter(([, { over }]) => over !== "history");
+  return { ...rest, always: Object.fromEntries(kept) };
+}
+
 /** The arguments of `checkProtocol`. */
 export function checkOf(check: Check, code?: Code): readonly [IdentityProtocol, ProtocolBounds] {
   const sometimes = Object.fromEntries(
@@ -212,8 +220,7 @@ export function checkOf(check: Check, code?: Code): readonly [IdentityProtocol, 
       ([name, holds]) => [name, { over: "process", holds }] as const,
     ),
   );
-  return [
-    { ...withSortedKeys(identityProtocol(check, code)), sometimes },
-    { messages: check.messages },
-  ];
+  const protocol = { ...withSortedKeys(identityProtocol(check, code)), sometimes };
+  const mayWrite = !check.isIdle && Object.values(check.disks).some(({ writes }) => writes < 3);
+  return [mayWrite ? protocol : withoutHistory(protocol), { messages: check.messages }];
 }
