@@ -63,7 +63,7 @@ export class Operator {
     this.#mount(server, volume, mayRefuse);
   }
 
-  /** A server that has started on its wrong disk has recovered all that it had, or broken a rule. */
+  /** A server that runs on its wrong disk has recovered all that it had, or broken a rule. */
   #afterDamage(right: Map<HostServer, Volume>): void {
     for (const [server, volume] of right) {
       if (server.suspicion === "has-refused") this.#putBack(server, volume, false);

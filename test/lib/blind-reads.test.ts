@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { BlindReads } from "../../lib/reads/blind-reads.ts";
 
 function gapsBehind(field: string): readonly string[] {
-  const call = (state: unknown) => (Object(state).items[field].children ?? []).length < 9;
+  const call = (state: unknown) => String(Object(state).items[field].children) !== "";
   const reads = new BlindReads({ title: "it", parameters: ["state"], call });
   reads.offer([{ items: { [field]: { kind: "leaf" } } }]);
   return reads.gaps;
