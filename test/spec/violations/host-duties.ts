@@ -177,6 +177,16 @@ export const HOST_DUTIES: readonly Duty[] = [
         ],
         ["portable/duties.test.ts", "cannot be read"],
       ),
+      edit(
+        "lets an empty store vote under a used name",
+        ["portable/roster.ts", "one !== other;", "false;"],
+        ["portable/kit.ci.test.ts", "wiped"],
+      ),
+      edit(
+        "starts on a log that was cut short",
+        ["portable/node/mark.ts", "texts.length >= mark.count", "true"],
+        ["portable/node/file-store.test.ts", "has lost a part"],
+      ),
     ],
   },
   {
@@ -220,6 +230,11 @@ export const HOST_DUTIES: readonly Duty[] = [
         "accepts a message of another cluster",
         ["portable/network.ts", "letter.cluster !== cluster", "letter.cluster === undefined"],
         ["portable/links.ci.test.ts", "a message is refused"],
+      ),
+      edit(
+        "accepts a message of another cluster with the same name",
+        ["portable/roster.ts", "= differ(roster.origin, stamp.origin)", "= false"],
+        ["portable/roster/refusals.test.ts", "of the same name"],
       ),
       edit(
         "ignores the checksum of a message",
