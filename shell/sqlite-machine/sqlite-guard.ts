@@ -10,7 +10,7 @@ import { StrictRefusal } from "../outcomes/strictness.ts";
 import { type Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { DATE_FUNCTIONS, replaceDateFunctions } from "./sqlite-clock.ts";
 import { cutAtDrops, reachedBy } from "./sqlite-drops.ts";
-import { LimitsChanged, LimitWatch } from "./sqlite-limits.ts";
+import type { LimitWatch } from "./sqlite-limits.ts";
 import { type About, changedTable, isPragma, refusalOf, strictRefusalOf } from "./sqlite-rules.ts";
 
 /** These give each server another value. */
@@ -52,9 +52,10 @@ export class SqliteGuard {
   #authorizer: Authorizer | null | undefined;
   readonly #functions = new Set<string>();
 
-  constructor(database: DatabaseSync) {
+  constructor(database: DatabaseSync, limits: LimitWatch) {
     this.#database = database;
-    this.#limits = new LimitWatch(database);
+    this.#limits = limits;
+    limits.watch(database);
     this.own = {
       exec: database.exec.bind(database),
       prepare: database.prepare.bind(database),
@@ -107,10 +108,11 @@ export class SqliteGuard {
     try {
       return work(this.#database);
     } finally {
-      const mustRunAgain = this.#database.isOpen && this.#limits.afterRun();
-      // Any other fault comes first: it stops the server, or brings another run itself.
-      if (mustRunAgain && (attempt.fatal === null || attempt.fatal instanceof StrictRefusal))
-        attempt.fatal = new LimitsChanged();
+      // Any other fault comes first: it stops the server, or brings a new connection itself.
+      const isWhole = attempt.fatal === null || attempt.fatal instanceof StrictRefusal;
+      if (isWhole && this.#database.isOpen)
+        attempt.fatal = this.#limits.afterRun() ?? attempt.fatal;
+      else this.#limits.forget();
     }
   }
 

@@ -1,65 +1,70 @@
 /**
  * `db.limits` belongs to one connection, so a server that restarts loses what a command has set
- * there. Such a limit must end with its command. But a program may also set its limits once for
- * each new `db`, and those must stay. A second run of the command tells the two apart: only in the
- * first case does it set the limit again.
+ * there. Such a limit must end with its command. But a program may also set limits once for each
+ * new `db`, and those must stay. A second run of the command tells them apart, because it leaves
+ * out that set-up. The third run counts: it has a new connection, and so does the set-up again.
  */
 import type { DatabaseSync } from "node:sqlite";
 
 type Limits = Record<string, number>;
 
 /** Ends an attempt, so that its command runs once more. */
-export class LimitsChanged extends Error {}
+export class LimitsChanged extends Error {
+  readonly needsConnection: boolean;
+
+  constructor(needsConnection: boolean) {
+    super("the command has changed db.limits");
+    this.needsConnection = needsConnection;
+  }
+}
 
 export class LimitWatch {
   /** Those of the connection, live. Empty in a release of Node that has none. */
-  readonly #limits: Limits;
+  #limits: Limits = {};
   /** The limits with which each command begins. */
-  readonly #kept: Limits;
-  readonly #names: readonly string[];
-  /** What the first run of this command has set, or `last` in the third run. */
-  #pending: Limits | "last" | null = null;
-  /** What a command has last set for itself. A program that always sets it needs no second runs. */
-  #ofCommand = "";
+  #kept: Limits = {};
+  /** What a command has set for itself. Another that sets just that needs no more runs. */
+  #ofCommand: Limits = {};
+  #run: 1 | 2 | 3 = 1;
 
-  constructor(database: DatabaseSync) {
+  watch(database: DatabaseSync): void {
     this.#limits = ((database as { limits?: object }).limits as Limits | undefined) ?? {};
     this.#kept = { ...this.#limits };
-    this.#names = Object.keys(this.#kept);
+    if (this.#run !== 3) this.#ofCommand = {};
   }
 
-  /** Undoes what a run of a command has set. Returns whether the command must run again. */
-  afterRun(): boolean {
-    const [set, first] = [this.#undo(), this.#pending];
-    this.#pending = null;
-    if (first === "last") return false;
-    if (first === null) {
-      if (set === null || JSON.stringify(set) === this.#ofCommand) return false;
-      this.#pending = set;
-      return true;
-    }
-    this.#ofCommand = JSON.stringify(set);
-    const ofConnection = Object.entries(first).filter(([name]) => set?.[name] === undefined);
-    if (ofConnection.length === 0) return false;
-    for (const [name, value] of ofConnection) {
-      this.#kept[name] = value;
-      this.#limits[name] = value;
-    }
-    // The second run has lacked them.
-    this.#pending = "last";
-    return true;
+  /** For a run that has ended with a fault of the server, and shows nothing. */
+  forget(): void {
+    this.#run = 1;
   }
 
-  /** Returns the limits that were changed; null if there were none. */
-  #undo(): Limits | null {
-    let set: Limits | null = null;
-    for (const name of this.#names) {
-      const [value, kept] = [this.#limits[name] as number, this.#kept[name] as number];
-      if (value === kept) continue;
-      set ??= {};
-      set[name] = value;
-      this.#limits[name] = kept;
+  /** Undoes what a command has set. Returns the error that brings another run, if one is needed. */
+  afterRun(): LimitsChanged | null {
+    const [changed, run] = [this.#changed(), this.#run];
+    const isOwn = (name: string): boolean => run !== 3 || name in this.#ofCommand;
+    for (const [name, value] of Object.entries(changed)) {
+      if (isOwn(name)) this.#limits[name] = this.#kept[name] as number;
+      else this.#kept[name] = value;
     }
-    return set;
+    this.#run = 1;
+    if (run === 2) {
+      this.#ofCommand = changed;
+      this.#run = 3;
+      return new LimitsChanged(true);
+    }
+    if (run === 3 || JSON.stringify(changed) === JSON.stringify(this.#ofCommand)) return null;
+    // The set-up may have set the same limits as that command, and they were undone with its own.
+    if (Object.keys(this.#ofCommand).length > 0) return new LimitsChanged(true);
+    this.#run = 2;
+    return new LimitsChanged(false);
+  }
+
+  #changed(): Limits {
+    const changed: Limits = {};
+    for (const name in this.#kept) {
+      const value = this.#limits[name] as number;
+      if (value !== this.#kept[name]) changed[name] = value;
+    }
+    return changed;
   }
 }

@@ -37,16 +37,43 @@ describe.runIf("limits" in new DatabaseSync(":memory:"))("a limit", () => {
     };
     if (first < 1000) apply(command(first));
     else expect(failureOf(command(first)).message).toContain("too big");
-    runs = 0;
     apply(command(20));
+    runs = 0;
     expect(failureOf(command(3000)).message).toContain("too big");
-    expect(runs).toBe(2);
+    expect(runs).toBe(1);
     await reopen();
     expect(failureOf(command(3000)).message).toContain("too big");
     expect(values(LENGTHS)).toEqual(first < 1000 ? [10, 20] : [20]);
   });
 
-  it("that each command sets costs one more run for each connection", async () => {
+  it.each(["to 1000", "to its old value", "never"])(
+    "of the set-up stays if the first command raises it, and puts it back %s",
+    async (how) => {
+      const { apply, failureOf, values } = await opened();
+      const known = new WeakSet<DatabaseSync>();
+      const setUp = (db: DatabaseSync) => {
+        if (known.has(db)) return;
+        known.add(db);
+        limitsOf(db).length = 1000;
+        db.exec("CREATE TABLE IF NOT EXISTS other (x)");
+      };
+      apply((db) => {
+        setUp(db);
+        const old = limitsOf(db).length;
+        limitsOf(db).length = 9000;
+        insert(5000)(db);
+        if (how !== "never") limitsOf(db).length = how === "to 1000" ? 1000 : old;
+      });
+      const tooLong = failureOf((db) => {
+        setUp(db);
+        insert(2000)(db);
+      });
+      expect(tooLong.message).toContain("too big");
+      expect([values(LENGTHS), values("SELECT count(*) FROM other")]).toEqual([[5000], [0]]);
+    },
+  );
+
+  it("that each command sets costs two more runs for each connection", async () => {
     const { apply, values } = await opened();
     let runs = 0;
     for (const length of [1, 2, 3]) {
@@ -56,6 +83,6 @@ describe.runIf("limits" in new DatabaseSync(":memory:"))("a limit", () => {
         insert(length)(db);
       });
     }
-    expect([runs, values(LENGTHS)]).toEqual([4, [1, 2, 3]]);
+    expect([runs, values(LENGTHS)]).toEqual([5, [1, 2, 3]]);
   });
 });
