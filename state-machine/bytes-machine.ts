@@ -40,6 +40,7 @@ const PASSED_ON = [
     "install",
     "checkImage",
     "installFolder",
+    "lostFile",
     "sync",
     "view",
     "close",

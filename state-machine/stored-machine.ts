@@ -56,6 +56,8 @@ export interface StoredMachine<R, V = null> {
   checkImage?(bytes: AsyncIterable<Uint8Array>): Promise<void>;
   /** Where `install` writes its copy. The server takes no image that would not fit there. */
   installFolder?(): string;
+  /** A file that the next start needs, and that is gone; or null. The server raises an alarm. */
+  lostFile?(): string | null;
   /**
    * Makes durable all that was applied before the call. With it, the log is compacted without an
    * image, and one is captured only for a server that needs it.

@@ -202,11 +202,14 @@ type Write = <O extends Operation>(operation: O, given: Given<O>) => Outcome<Ans
 function writesOver(write: Write): Pick<Client, "put" | "delete" | "increment" | "compareAndSet"> {
   const refuse = (message: string) => Effect.fail(new Failed({ code: "malformed", message }));
   const refusalOf = (more?: unknown) =>
-    hasCondition(more) ? refuse("only compareAndSet takes a condition") : null;
+    more === undefined ? null : refuse("only compareAndSet takes a condition");
   return {
     put: (key, value, ...more) =>
       refusalOf(...more) ?? write(keys.put, { params: { key }, body: { value } }),
-    delete: (key, ...more) => refusalOf(...more) ?? write(keys.delete, { params: { key } }),
+    // `keys.map(client.delete)` passes an index and a list.
+    delete: (key, ...more: unknown[]) =>
+      (Array.isArray(more[1]) ? null : refusalOf(...more)) ??
+      write(keys.delete, { params: { key } }),
     increment: (key, by = 1, ...more) =>
       refusalOf(...more) ?? write(keys.increment, { params: { key }, body: { by } }),
     compareAndSet: (key, value, expectation) =>
@@ -216,10 +219,10 @@ function writesOver(write: Write): Pick<Client, "put" | "delete" | "increment" |
   };
 }
 
-/** JSON leaves out a field that is undefined, and a put without a condition always succeeds. */
+/** JSON leaves out what it cannot write, and a put without a condition always succeeds. */
 function hasCondition(given: unknown): boolean {
   const { expected, expectedRevision } = { ...(given as object) } as Record<string, unknown>;
-  return expected !== undefined || expectedRevision !== undefined;
+  return [expected, expectedRevision].some((it) => JSON.stringify(it) !== undefined);
 }
 
 const RESUMABLE = new Set<Operation>([

@@ -153,6 +153,8 @@ export interface MachineDisk<S> {
   /** The machine promises that a command that throws leaves its stored index unchanged. */
   readonly storesOnlySuccesses: boolean;
   readonly images: ImageHealth;
+  /** As `StoredMachine.lostFile`. */
+  readonly lostFile: () => string | null;
   readonly view: () => S;
   /** In the place of `DriverIo.saveSnapshot`. The machine is `at` that snapshot, or ahead of it. */
   readonly save: (snapshot: Snapshot, at: Restored<S>, isForPeer: boolean) => void;

@@ -106,6 +106,7 @@ export class StoredHost<V, R> {
       canSkipImage: this.#canSkipImage,
       images: this.#images,
       view: () => this.replica.view,
+      lostFile: () => this.#own.lostFile?.() ?? null,
       save: (snapshot, at, isForPeer) => this.#save(snapshot, at, isForPeer),
       install: (snapshot) => this.#install(snapshot),
       storesOnlySuccesses: this.#own.storesOnlySuccesses === true,

@@ -30,7 +30,7 @@ export async function* capture(file: SqliteFile): AsyncGenerator<Uint8Array> {
 /** A connection that is open already can still read a deleted file. */
 const RESCUE =
   "Back up another server, or save the rows before this one stops, " +
-  "with `backup(await server.read(), FILE)` of node:sqlite";
+  "with `backup(await server.read(), FILE)` of node:sqlite, in a folder that only you can read";
 
 /** Makes `copy` of the database as it is at the call. */
 export async function copyChecked(file: SqliteFile, copy: string): Promise<void> {

@@ -1,4 +1,5 @@
 /** A replicated SQLite database: a `StoredMachine` around the program's `apply(db, command)`. */
+import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import type { LogIndex } from "../../kernel/index.ts";
@@ -178,6 +179,7 @@ function machineOf(
     install: (bytes) => install(file, bytes),
     checkImage: (bytes) => checkImage(file, bytes),
     installFolder: () => dirname(file.path),
+    lostFile: () => (existsSync(file.path) ? null : file.path),
     sync: () => file.sync(),
     rangeDigests: { scheme: DIGEST_SCHEME, of: (from) => digestRange(file.path, from) },
     view: () => file.reader,

@@ -112,7 +112,7 @@ async function kubectl(
       }
     },
     "cp (\\S+) (\\S+)": (from, to) => `cp ${quoted(pathOf(from))} ${quoted(pathOf(to))}`,
-    "exec quorate-(\\d) -- .*": (pod) => exec(running(pod, set), words.slice(3), set),
+    "exec -i quorate-(\\d) -- .*": (pod) => exec(running(pod, set), words.slice(4), set),
   };
   for (const [form, act] of Object.entries(forms)) {
     const [whole, first = "", second = ""] = new RegExp(`^${form}$`).exec(words.join(" ")) ?? [];
