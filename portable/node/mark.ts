@@ -49,7 +49,7 @@ export function assertWhole(texts: readonly string[], text: string): void {
   if (first && startOf(first) !== mark.first) return;
   throw new Error(
     "`log` has lost writes that were durable: it is damaged. Add the server under a new name. " +
-      "Only if it is the cluster's one server, delete `mark` to go on without those writes",
+      "Only if it is the cluster's one server, delete `log.mark` to go on without those writes",
   );
 }
 

@@ -260,7 +260,10 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
  */
 export async function restoreDirectory<S, R, I, O extends JsonLike<O>>(
   file: string,
-  options: Pick<BackupOptions<S, R, I, O>, "id" | "cluster" | "members" | "dataDir" | "machine">,
+  options: Pick<
+    BackupOptions<S, R, I, O>,
+    "id" | "cluster" | "members" | "dataDir" | "machine" | "join"
+  >,
 ): Promise<void> {
   checkSimple(options);
   const { id, cluster, members } = options;
@@ -268,6 +271,10 @@ export async function restoreDirectory<S, R, I, O extends JsonLike<O>>(
   const machine = overText<S, R>(options.machine);
   const voters = Object.keys(members);
   if (!voters.includes(id)) throw new RangeError(`members: expected ${id}, this server`);
+  if (options.join && voters.length === 1) {
+    const cure = "list all members of the new cluster, or leave out `join` if it is the only one";
+    throw new RangeError(`members: ${id} would be restored as a cluster of its own: ${cure}`);
+  }
   await using backup = await openBackup(file);
   const { header, read } = backup;
   const data = isStoredMachine(machine) ? read(0) : await wholeOf(backup);

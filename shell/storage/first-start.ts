@@ -2,12 +2,15 @@
  * A server without data cannot tell whether its cluster is new, or its disk is missing. If it
  * guessed, it could found a second cluster beside the one that has the data. So it must be told.
  */
+
 import nodeCluster from "node:cluster";
+import { existsSync } from "node:fs";
 import type { Configuration } from "../../kernel/index.ts";
 import type { Start } from "../interfaces/handles.ts";
 import { advise, fail } from "./errors.ts";
 import { readIdentityFile } from "./peer-registry.ts";
 import type { Identity, Meta } from "./records.ts";
+import { listSnapshots, snapshotsFolder } from "./snapshot-file.ts";
 
 /** Whether a server is an initial member, and does not wait to be added. */
 export function isFounder({ server }: Identity, { voters }: Configuration): boolean {
@@ -30,6 +33,13 @@ export function hasData(directory: string, meta: Meta): boolean {
   const { cluster, backup, promised, id, excluded, peers } = readIdentityFile(directory) ?? {};
   const known = cluster ?? backup ?? promised ?? id ?? excluded;
   return known !== undefined || Object.keys(peers ?? {}).length > 0;
+}
+
+/** For a directory whose log has no data. A start would take its snapshot for a leftover. */
+export function assertNoSnapshot(directory: string): void {
+  if (!existsSync(snapshotsFolder(directory)) || listSnapshots(directory).length === 0) return;
+  const advice = "if a restore or a copy was interrupted, repeat it into a new directory";
+  fail(directory, "it has a snapshot, but no log", advise("wrong-directory", advice));
 }
 
 const ADVICE =

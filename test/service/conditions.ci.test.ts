@@ -150,6 +150,10 @@ it("the client drops no condition of a caller without types", async () => {
     ["put", "carl", { expected: "ann" }],
     ["increment", 1, { expected: "4" }],
     ["delete", { expectedRevision: 1 }],
+    ["delete", { revision: 1 }],
+    ["delete", "ann"],
+    ["put", "carl", 1],
+    ["compareAndSet", "carl", { expected: () => "ann" }],
   ] as const) {
     await expect(untyped[name]!("lock", ...given)).rejects.toMatchObject({ code: "malformed" });
   }

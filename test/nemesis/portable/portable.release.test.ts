@@ -16,7 +16,7 @@ it("a loss is found if a log is cut short and its mark is deleted", async () => 
   const fault = harming((victim) => {
     // With these numbers, the cut keeps the first writes whole.
     cutLog(victim, new Chance(() => 0.6));
-    rmSync(join(victim.settings.directory, "mark"), { force: true });
+    rmSync(join(victim.settings.directory, "log.mark"), { force: true });
   });
   const faulting = fault(await Cluster.found(), new Chance(randomNumbers(SEED)));
   await expect(faulting).rejects.toThrow("acknowledged commands are lost");

@@ -47,9 +47,9 @@ const last = encode({ write: "twéé >".repeat(4) }, 100, head.checksum);
 async function withTwoRecords({ hasEnded = false } = {}) {
   const { store, file, folder } = await opened();
   await store.replace(head.texts);
-  const mark = fs.readFileSync(join(folder, "mark"));
+  const mark = fs.readFileSync(join(folder, "log.mark"));
   await store.append(last.texts);
-  if (!hasEnded) fs.writeFileSync(join(folder, "mark"), mark);
+  if (!hasEnded) fs.writeFileSync(join(folder, "log.mark"), mark);
   const bytes = fs.readFileSync(file);
   const loadedFrom = (contents: Buffer) => {
     fs.writeFileSync(file, contents);
@@ -72,18 +72,18 @@ it("a mark that is damaged, missing or of another log refuses no whole log", asy
   const { bytes, loadedFrom, folder } = await withTwoRecords({ hasEnded: true });
   const other = encode({ head: "twee" }, 100).texts;
   expect(await loadedFrom(Buffer.from(`${other.join("\t")}\n`))).toEqual(other);
-  const mark = fs.readFileSync(join(folder, "mark"));
+  const mark = fs.readFileSync(join(folder, "log.mark"));
   for (const at of mark.keys()) {
-    fs.writeFileSync(join(folder, "mark"), Buffer.from(mark).fill("9", at, at + 1));
+    fs.writeFileSync(join(folder, "log.mark"), Buffer.from(mark).fill("9", at, at + 1));
     expect(await loadedFrom(bytes)).toEqual([...head.texts, ...last.texts]);
   }
-  fs.rmSync(join(folder, "mark"));
+  fs.rmSync(join(folder, "log.mark"));
   expect(await loadedFrom(bytes)).toEqual([...head.texts, ...last.texts]);
 });
 
 it("all of an append that is torn at any byte is dropped, but never the first write", async () => {
   const { bytes, loadedFrom, folder } = await withTwoRecords();
-  fs.rmSync(join(folder, "mark"));
+  fs.rmSync(join(folder, "log.mark"));
   for (let end = 0; end < bytes.length; end++) {
     // The server refuses an empty text, but would take no text at all for a first start.
     const wanted = end > bytes.indexOf("\n") ? head.texts : [""];
@@ -132,6 +132,15 @@ it("a write fails once the file is deleted", async () => {
   await store.replace(["first"]);
   fs.rmSync(file);
   await expect(store.append(["second"])).rejects.toThrow("was deleted");
+});
+
+it("no write goes to a new directory that has the name of a moved one", async () => {
+  const { store, folder } = await opened(join(newFolder(), "data"));
+  await store.replace(["first"]);
+  fs.renameSync(folder, `${folder}-moved`);
+  fs.mkdirSync(folder);
+  await expect(store.replace(["second"])).rejects.toThrow("moved");
+  expect(fs.readdirSync(folder)).toEqual([]);
 });
 
 it("a closed store writes nothing", async () => {

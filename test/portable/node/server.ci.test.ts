@@ -64,8 +64,8 @@ it("a log that is cut short is refused, and both ways out of the message work", 
   await lone.stop();
   const log = join(folder, "a/log");
   truncateSync(log, statSync(log).size - 10);
-  await expect(start("a")).rejects.toThrow(/under a new name.*one server, delete `mark`/);
-  rmSync(join(folder, "a/mark"));
+  await expect(start("a")).rejects.toThrow(/under a new name.*one server, delete `log.mark`/);
+  rmSync(join(folder, "a/log.mark"));
   const again = await start("a");
   await again.ready();
   expect(again.stale().join("")).toBe("12345");

@@ -1,5 +1,5 @@
 /** The term of `whileLeader` is a fencing token, so it must rise across each restore. */
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { backupServer, restoreDirectory, startServer } from "../../../shell/index.ts";
@@ -39,7 +39,7 @@ async function clusters() {
     onTestFinished(() => clock.mockRestore());
     await restoreDirectory(backupOf(from), optionsOf(cluster)).finally(() => clock.mockRestore());
   };
-  return { optionsOf, nextToken, lastToken, restore, oldToken: await lastToken("old") };
+  return { backupOf, optionsOf, nextToken, lastToken, restore, oldToken: await lastToken("old") };
 }
 
 it("tokens rise across a restore, and across another restore of the same backup", async () => {
@@ -70,4 +70,38 @@ it("an absurd clock is refused, and no other gives a term that an empty server r
   }
   await restore("old", "new", "2054-12-31");
   expect(await nextToken("new")).toBeLessThan(defaultLimits.maxTermJump);
+});
+
+it("tokens rise through restores that follow each other within minutes", async () => {
+  const { lastToken, restore } = await clusters();
+  const tokens: number[] = [];
+  for (const [minute, from] of ["old", "c0", "c0", "old"].entries()) {
+    await restore(from, `c${minute}`, `2030-01-01T12:0${minute}:00Z`);
+    tokens.push(await lastToken(`c${minute}`));
+  }
+  expect(tokens).toEqual([...new Set(tokens)].toSorted());
+});
+
+it("a server that was added with `join` is not restored as a cluster of its own", async () => {
+  const { backupOf, optionsOf } = await clusters();
+  const restoring = (join: boolean) =>
+    restoreDirectory(backupOf("old"), { ...optionsOf("new"), join });
+  await expect(restoring(true)).rejects.toThrow(
+    "list all members of the new cluster, or leave out",
+  );
+  await restoring(false);
+});
+
+it("a restore that was interrupted is never taken for an empty directory", async () => {
+  const { backupOf, optionsOf } = await clusters();
+  const options = optionsOf("new");
+  await restoreDirectory(backupOf("old"), options);
+  for (const name of readdirSync(options.dataDir)) {
+    if (name === "log.sqlite") truncateSync(join(options.dataDir, name));
+    else if (name !== "snapshots") rmSync(join(options.dataDir, name), { recursive: true });
+  }
+  await expect(startServer({ ...options, create: true })).rejects.toThrow("repeat it into a new");
+  const again = { ...options, dataDir: `${options.dataDir}2` };
+  await restoreDirectory(backupOf("old"), again);
+  await (await startServer(again)).stop();
 });

@@ -82,7 +82,7 @@ it.each([0, 170])("a server that loses its directory after %i writes serves on",
   expect(await server.propose("0")).toBe(2001 + count);
 });
 
-it("if the file of `sqliteMachine` is gone too, the backup says how to save its rows", async () => {
+it("if the file of `sqliteMachine` is gone, an alarm asks for a backup, which says how to save its rows", async () => {
   const [folder, copy] = [newFolder(), join(newFolder(), "copy")];
   const options = {
     ...{ id: "n1", cluster: "notes", members: { n1: "127.0.0.1:0" }, dataDir: join(folder, "log") },
@@ -95,6 +95,10 @@ it("if the file of `sqliteMachine` is gone too, the backup says how to save its 
   };
   const server = owned(await startServer(options));
   await server.session().propose("tea");
+  expect(server.status().alarms).toBeUndefined();
+  rmSync(join(folder, "notes.sqlite"));
+  await until(() => server.status().alarms);
+  expect(server.status().alarms).toEqual([expect.stringMatching(/notes\.sqlite.*a backup now/)]);
   rmSync(folder, recursive);
   await server.propose("rum");
   await expect(backupServer(copy, server, options)).rejects.toThrow("backup(await server.read()");
