@@ -19,7 +19,7 @@ import {
   valueFor,
 } from "../interfaces/identity.ts";
 import { type Diagnosis, within } from "../participation/codes.ts";
-import { RESTORE, replaceAdvice, returnAdvice } from "../participation/messages.ts";
+import { RESTORE, replaceAdvice, returnAdvice, TWO_CLUSTERS } from "../participation/messages.ts";
 import { idsOf, isLaterId, nameOf, numberOf } from "../participation/names.ts";
 import {
   type AdmissionState,
@@ -41,6 +41,7 @@ import {
   oldCopyText,
 } from "./old-copy.ts";
 import { afterRebinding, mayBeRebound } from "./rebinding.ts";
+import { afterSecondRestore, detectOtherBackup, isSecondRestore } from "./restores.ts";
 
 /** The most marks of other members that a handshake has room for. */
 const MAX_MARKS = 6;
@@ -157,6 +158,7 @@ export function receiverOf({ id }: AdmissionState, { identity }: Credentials): S
 /** The transition on a peer's credentials, and the refusal if the peer is not admitted. */
 export function meet(self: AdmissionState, peer: Peer): Meeting {
   const id = receiverOf(self, peer);
+  if (isSecondRestore(self, peer, id)) return meetAsItself(afterSecondRestore(self, peer), peer);
   if (id === self.id) return meetAsItself(self, peer);
   if (self.blank === null || nameOf(id) !== self.id) return meetAsAnother(self, peer, id);
   // The peer expects a later id of this blank server's name, such as `n2~directory:2`. Meet the
@@ -387,18 +389,8 @@ function detectOwnMismatch(self: AdmissionState, peer: Peer): Diagnosis | null {
 function detectForeignPeer(self: AdmissionState, peer: Peer): Diagnosis | null {
   const { id, stored, blank } = self;
   const { identity } = peer;
-  // An empty server can be added to a restored cluster, but cannot be one of its founders.
-  const areFounders = blank?.bootstrapMembers.includes(peer.id) && identity.founding !== undefined;
-  const isEitherEmpty =
-    (blank !== null && stored.backup === undefined) ||
-    (identity.founding !== undefined && identity.backup === undefined);
-  if (identity.backup !== stored.backup && (areFounders || !isEitherEmpty)) {
-    const what = `${peer.id} and ${id} were not restored from the same backup`;
-    const advice =
-      "empty the directories of the minority, and restore them from the file of the others, " +
-      "with the same members";
-    return { code: "settings-differ", message: `${what}: ${advice}` };
-  }
+  const otherBackup = detectOtherBackup(self, peer);
+  if (otherBackup !== null) return otherBackup;
   if (blank !== null) {
     const differ =
       blank.bootstrapHash && identity.founding && blank.bootstrapHash !== identity.founding;
@@ -414,10 +406,8 @@ function detectForeignPeer(self: AdmissionState, peer: Peer): Diagnosis | null {
   const isOther = own && other ? own.id !== other.id : incarnation !== self.data.directory;
   if (!isOther) return null;
   const ids = `${other?.id} and ${own?.id ?? "one without an id"}`;
-  const mount = "start the one that is not of your cluster with its own data directory";
-  const advice = `${mount}; if that is lost, ${replaceAdvice("only that one")}`;
-  const message = `${peer.id} and ${id} have the data of different clusters, ${ids}: ${advice}`;
-  return { code: "wrong-directory", message };
+  const what = `${peer.id} and ${id} have the data of different clusters, ${ids}`;
+  return { code: "wrong-directory", message: `${what}: ${TWO_CLUSTERS}` };
 }
 
 /** Adopts the identity of the peer's cluster, if this server belongs to it. */

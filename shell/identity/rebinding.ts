@@ -24,7 +24,7 @@ export function mayBeRebound(
 
 /** The message of a blank server that some bootstrap members have bound anew, but not all. */
 export function partlyRebound(id: ServerId): Diagnosis {
-  const unused = "if the cluster never held data, empty the directories of all servers";
+  const unused = "if the cluster never held data, start all servers on new directories";
   const what = `${id} had another data directory before: start it with that one`;
   const message = `${what}; ${unused}; otherwise ${replaceAdvice(id)}`;
   return { code: "wrong-directory", message };

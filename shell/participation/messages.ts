@@ -14,7 +14,16 @@ export function awaitingBootstrapText(
 ): string {
   if (isRestored) return `${id} ${awaitingRestoredText(awaits)}`;
   const advice = `start ${awaits.join(", ")}, which would know it`;
-  return `${id} has an empty data directory, and maybe lost another: ${advice}`;
+  return `${id} has not finished its first start, or has lost its data directory: ${advice}`;
+}
+
+/** For a blank server that was restarted without `unlisted`, which its first start had listed. */
+export function ignoredListText(unlisted: readonly ServerId[]): string {
+  const names = unlisted.join(", ");
+  const what = `ignores its new \`members\`, since its first start listed ${names} too`;
+  const anew = "start all servers on new directories, with `create` and the new list";
+  const advice = `if the cluster has never served, ${anew}; otherwise list and start ${names}`;
+  return `${what}: ${advice}`;
 }
 
 /** The same for a restored server, without its name. */
@@ -46,6 +55,11 @@ export const RESTORE: string =
 export function replaceAdvice(server: string): string {
   return `replace ${server} by a server with an empty directory; ${RESTORE}`;
 }
+
+/** For two servers that refuse each other, if both may have acknowledged writes. */
+export const TWO_CLUSTERS: string =
+  "keep both directories, and start the one that is not of your cluster with its own data " +
+  `directory; if that is lost, ${replaceAdvice("only that one")}`;
 
 function returnCall(id: ServerId): string {
   return `call replaceMember("${id}", "${id}", address) on a member`;

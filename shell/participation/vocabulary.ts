@@ -42,7 +42,7 @@ export type WayOut =
   | "same-members"
   | "same-backup"
   | "same-timeout"
-  /** Empty the directories of all servers, if the cluster never held data. */
+  /** Start all servers on new directories, if the cluster never held data. */
   | "empty-all"
   /** Start it with its own, latest data. */
   | "own-directory"

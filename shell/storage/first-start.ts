@@ -5,6 +5,7 @@
 
 import nodeCluster from "node:cluster";
 import { existsSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../kernel/index.ts";
 import type { Start } from "../interfaces/handles.ts";
 import { advise, fail } from "./errors.ts";
@@ -13,7 +14,7 @@ import type { Identity, Meta } from "./records.ts";
 import { listSnapshots, snapshotsFolder } from "./snapshot-file.ts";
 
 /** Whether a server is an initial member, and does not wait to be added. */
-export function isFounder({ server }: Identity, { voters }: Configuration): boolean {
+function isFounder({ server }: Identity, { voters }: Configuration): boolean {
   return voters.includes(server);
 }
 
@@ -29,10 +30,31 @@ export function mayStartEmpty(owner: Identity, founding: Configuration, start: S
  * nothing after a first start that ended before the server had met its cluster.
  */
 export function hasData(directory: string, meta: Meta): boolean {
+  return hasMetCluster(directory, meta) || hasPromised(directory);
+}
+
+function hasMetCluster(directory: string, meta: Meta): boolean {
   if (meta.sequence > 1 || meta.snapshot.lastIndex > 0) return true;
-  const { cluster, backup, promised, id, excluded, peers } = readIdentityFile(directory) ?? {};
-  const known = cluster ?? backup ?? promised ?? id ?? excluded;
+  const { cluster, backup, id, excluded, peers } = readIdentityFile(directory) ?? {};
+  const known = cluster ?? backup ?? id ?? excluded;
   return known !== undefined || Object.keys(peers ?? {}).length > 0;
+}
+
+function hasPromised(directory: string): boolean {
+  return readIdentityFile(directory)?.promised !== undefined;
+}
+
+/**
+ * Whether an unfinished first start begins anew, as on an empty directory, because `founding` has
+ * other voters. After a promise, the coordinator may have founded the cluster already. So then
+ * the new voters must include the coordinator, which would not found a second one.
+ */
+export function beginsAnew(directory: string, meta: Meta, founding: Configuration): boolean {
+  const before = meta.snapshot.configuration.voters.toSorted();
+  if (hasMetCluster(directory, meta) || isDeepStrictEqual(before, founding.voters.toSorted()))
+    return false;
+  const [coordinator = ""] = before;
+  return !hasPromised(directory) || founding.voters.includes(coordinator);
 }
 
 /** For a directory whose log has no data. A start would take its snapshot for a leftover. */
@@ -43,9 +65,9 @@ export function assertNoSnapshot(directory: string): void {
 }
 
 const ADVICE =
-  "at the first start of a new cluster, pass `create` (--create). If this server has run " +
-  "before, check the path and mount its disk. If that disk is lost, or the server is new to a " +
-  "running cluster, pass `join` (--join), and have a member replace or add it";
+  "at the first start of a new cluster, pass `create` (--create). If this server has been " +
+  "in a cluster, check the path and mount its disk. If that disk is lost, or the server is new " +
+  "to a running cluster, pass `join` (--join), and have a member replace or add it";
 const IN_WORKER =
   "this process is a worker of node:cluster or PM2, so make sure that no other worker starts " +
   "the same server. Then, ";
@@ -56,6 +78,9 @@ export function refuseEmpty(directory: string): never {
 }
 
 export function warnOfCreate(directory: string, { log }: Start): void {
+  // With a promise its first start is not over, and the other founders may still need `create`.
+  const { promised, backup } = readIdentityFile(directory) ?? {};
+  if (promised !== undefined && backup === undefined) return;
   const risk = "if its disk is ever missing, that option can found a second cluster";
   log("warn", "needless-create", `has data in ${directory}, so remove \`create\`: ${risk}`);
 }

@@ -87,7 +87,7 @@ test("a majority that lost its disks bootstraps no cluster while the third serve
   const ready = await fetch(`${empty[0].service.api.url}/ready`);
   expect([ready.status, await ready.text()]).toEqual([
     503,
-    expect.stringContaining("n1 has an empty data directory, and maybe lost another: start n3"),
+    expect.stringMatching(/n1 has not finished .*, or has lost its data directory: start n3/),
   ]);
   await start("n3");
   for (const { service } of empty) {

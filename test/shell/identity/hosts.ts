@@ -30,6 +30,7 @@ export const NO_ELECTION = { timing: { electionTimeout: 1e6, heartbeatInterval: 
 
 interface Settings extends Pick<ServerOptions<number, number>, "kernel" | "timing"> {
   readonly machine?: typeof sum;
+  readonly create?: boolean;
   readonly join?: boolean;
   readonly cluster?: string;
   /** A fault of its disk. */
@@ -227,7 +228,7 @@ export class Site {
   }
 
   /** "Back up the newest directory and restore it as a new cluster." */
-  async restore(disks: readonly string[] = this.ids): Promise<void> {
+  async restore(disks: readonly string[] = this.ids, cluster = "second"): Promise<void> {
     await this.stop();
     const ends = await Promise.all(
       disks.map(async (it) => ({
@@ -240,14 +241,14 @@ export class Site {
     await backupDirectory(file, { dataDir: newest?.dataDir as string, machine: sum });
     // The first start needs all members, so only the hosts that exist are listed.
     for (const id in this.addresses) if (!this.ids.includes(id)) delete this.addresses[id];
-    for (const id of this.ids) await this.restoreOne(file, id);
+    for (const id of this.ids) await this.restoreOne(file, id, this.addresses, cluster);
     await this.start(this.ids);
   }
 
-  /** Makes the directory of a server of the cluster "second", which this site runs from now on. */
-  async restoreOne(file: string, id: string): Promise<void> {
-    this.cluster = "second";
-    const place = { id, cluster: this.cluster, members: this.addresses, dataDir: this.path(id) };
+  /** Makes the directory of a server of `cluster`, which this site runs from now on. */
+  async restoreOne(file: string, id: string, members = this.addresses, cluster = "second") {
+    this.cluster = cluster;
+    const place = { id, cluster: this.cluster, members, dataDir: this.path(id) };
     await restoreDirectory(file, { ...place, machine: sum });
   }
 

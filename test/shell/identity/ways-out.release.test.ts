@@ -150,14 +150,14 @@ it("different bootstrap members: delete the directories, and give all the same",
   expect(await site.serves()).toBe(0);
 });
 
-it("two founders got new directories: if the cluster never held data, empty all", async () => {
+it("two founders got new directories: if the cluster never held data, start anew", async () => {
   const site = await Site.of(THREE);
   await site.start(THREE, { timing: { electionTimeout: 1e6, heartbeatInterval: 50 } });
   await until(() => THREE.every((id) => site.server(id).status().clusterId));
   await site.stop(["n2", "n3"]);
   site.erase("n2", "n3");
   await site.start(["n2", "n3"]);
-  const advice = "if the cluster never held data, empty the directories of all servers";
+  const advice = "if the cluster never held data, start all servers on new directories";
   expect(waysOut(await site.alarmOf("n2", advice))).toContain("empty-all");
   await site.stop();
   site.erase(...THREE);
@@ -185,7 +185,7 @@ it("a founder that comes too late: add it; a removed server: stop it", async () 
   expect(await site.serves(["n1"])).toBe(1);
 });
 
-it("another backup: restore the minority from the file of the others", async () => {
+it("another backup: restore the wrong one from the file of the others", async () => {
   const site = await Site.serving(THREE);
   const [monday, tuesday] = [site.path("monday"), site.path("tuesday")];
   for (const file of [monday, tuesday]) {
@@ -196,7 +196,7 @@ it("another backup: restore the minority from the file of the others", async () 
   for (const id of THREE) await site.restoreOne(id === "n3" ? tuesday : monday, id);
   await site.start(THREE);
   expect(await site.troubleOf("n3")).toContain(
-    "empty the directories of the minority, and restore",
+    "restore the one with the wrong file or members into a new directory",
   );
   expect(waysOut(await site.troubleOf("n3"))).toContain("same-backup");
   await site.stop(["n3"]);
