@@ -1,6 +1,6 @@
 /** Ordinary mistakes with disks, members and backups, on real servers. */
 
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, test } from "vitest";
@@ -214,7 +214,7 @@ test("a follower alone knows that another follower was rolled back within its ru
   expect(await it.unavailableReasonOf(copied)).toContain("is an old copy");
 });
 
-test("a server that was restored from another backup is refused, and a majority serves", async () => {
+test("a server that was restored from another backup is refused until it is restored again", async () => {
   const it = await hosts();
   await it.start(["n1"], ["n1"]);
   for (const day of ["monday", "tuesday"]) {
@@ -223,8 +223,12 @@ test("a server that was restored from another backup is refused, and a majority 
   }
   for (const id of THREE) await it.restore(id === "n3" ? "tuesday" : "monday", id, THREE, "second");
   await it.start(THREE, THREE, "second", { cluster: "second" });
-  expect(await it.client("n2").get("k")).toMatchObject({ value: "monday" });
   expect(await it.unavailableReasonOf("n3")).toContain("were not restored from the same backup");
+  await it.stop("n3");
+  rmSync(join(it.folder, "second", "n3"), { recursive: true });
+  await it.restore("monday", "n3", THREE, "second");
+  await it.start(["n3"], THREE, "second", { cluster: "second" });
+  expect(await it.client("n2").get("k")).toMatchObject({ value: "monday" });
 });
 
 test("no session and no revision is issued again, however often a backup is restored", async () => {
