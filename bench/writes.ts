@@ -453,10 +453,21 @@ async function measurePortable(): Promise<readonly Comparison[]> {
   return [{ what: "the portable server, to the full one", ours, theirs }];
 }
 
+async function measurePortableBefore(root: string): Promise<readonly Comparison[]> {
+  const program = bundled("portable-server.ts");
+  const rows = await table("the portable server", [
+    embedded("quorate", [...program, REPOSITORY], 18_451, delays, ourNode),
+    embedded("before", [...program, root], 18_431, delays, ourNode),
+  ]);
+  const [ours, theirs] = [named(rows, "quorate"), named(rows, "before")];
+  return [{ what: "the portable server, to the earlier commit", ours, theirs }];
+}
+
 const PARTS = {
   arrivals: measureArrivals,
   embedded: measureEmbedded,
   portable: measurePortable,
+  "portable-before": measurePortableBefore,
   recommended: measureRecommended,
   sizes: measureSizes,
   state: measureState,

@@ -5,37 +5,22 @@
  */
 import { constants, writeSync } from "node:fs";
 import { type FileHandle, open, readFile } from "node:fs/promises";
-import { decode, encode, pieceOf } from "../texts.ts";
 
 /** Each mark overwrites the last one in place, so all have this length. */
-const LENGTH = 120;
-
-interface Mark {
-  /** The start of the log's first text, which has the checksum of its record. */
-  readonly first: string;
-  readonly count: number;
-}
+const LENGTH = 80;
+/** The version, the start of the log, and its count of texts: twice, so that damage shows. */
+const MARK = /^mark1 <(.*)> (\d+) \2 *$/;
 
 export const NO_MARK: string = " ".repeat(LENGTH);
 
-function startOf(text: string): string {
-  return text.slice(0, 24).replace(/[^\w ]/g, "");
+/** The start of a log's first text has the checksum of its record, and so names that log. */
+function startOf(first: string): string {
+  return first.slice(0, 24);
 }
 
 /** The mark of a log of `count` texts that begins with `first`. */
 export function markOf(first: string, count: number): string {
-  const mark: Mark = { first: startOf(first), count };
-  return encode(mark, 3 * LENGTH)
-    .texts.join()
-    .padEnd(LENGTH);
-}
-
-function parsed(text: string): Mark | null {
-  try {
-    return decode([pieceOf(text.trimEnd())]) as Mark;
-  } catch {
-    return null;
-  }
+  return `mark1 <${startOf(first)}> ${count} ${count}`.padEnd(LENGTH);
 }
 
 /**
@@ -43,10 +28,9 @@ function parsed(text: string): Mark | null {
  * mark of another log, which remains if a release that keeps no mark has replaced the log.
  */
 export function assertWhole(texts: readonly string[], text: string): void {
-  const mark = parsed(text);
+  const [, start, count = 0] = MARK.exec(text) ?? [];
   const [first] = texts;
-  if (mark === null || texts.length >= mark.count) return;
-  if (first && startOf(first) !== mark.first) return;
+  if (texts.length >= Number(count) || (first && startOf(first) !== start)) return;
   throw new Error(
     "`log` has lost writes that were durable: it is damaged. Add the server under a new name. " +
       "Only if it is the cluster's one server, delete `log.mark` to go on without those writes",
@@ -64,7 +48,7 @@ export class MarkFile {
   }
 
   read(): Promise<string> {
-    return readFile(this.#path, "latin1");
+    return readFile(this.#path, "utf8");
   }
 
   /** Comes before a new log, which may begin as the old one does, and yet have fewer texts. */
@@ -77,7 +61,7 @@ export class MarkFile {
 
   /** These texts have become durable. */
   add(texts: readonly string[]): void {
-    if (this.#count === 0) this.#first = texts[0] ?? "";
+    if (this.#count === 0) this.#first = startOf(texts[0] ?? "");
     this.#count += texts.length;
     writeSync((this.#file as FileHandle).fd, markOf(this.#first, this.#count), 0);
   }

@@ -20,7 +20,7 @@ it("it loses nothing in 1,000 runs that also wipe, swap and cut its stores", asy
 
 it.each([
   ["portable/roster.ts", "one !== other;", "false;", "One Disk Votes"],
-  ["portable/node/mark.ts", "texts.length >= mark.count", "true", "Restart Recovers"],
+  ["portable/node/mark.ts", "texts.length >= Number(count)", "true", "Restart Recovers"],
   ["portable/stored-log.ts", "head.id !== id ||", "", /One Disk Votes|Restart Recovers/],
   [
     "portable/roster.ts",

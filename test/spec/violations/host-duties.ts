@@ -184,7 +184,7 @@ export const HOST_DUTIES: readonly Duty[] = [
       ),
       edit(
         "starts on a log that was cut short",
-        ["portable/node/mark.ts", "texts.length >= mark.count", "true"],
+        ["portable/node/mark.ts", "texts.length >= Number(count)", "true"],
         ["portable/node/file-store.test.ts", "has lost a part"],
       ),
     ],
