@@ -31,18 +31,22 @@ it.each<[string, object]>([
   expect(stranger.status()).toMatchObject({ term: 0, alarms: [`a message was refused: ${why}`] });
 });
 
-it("texts that are changed, repeated or meant for others do no harm", async () => {
-  const cluster = new Cluster(list, { maxTextBytes: 300 });
-  const leader = await cluster.found();
-  cluster.travelMs = (_from, to, text) => {
-    for (const it of [null, "", "{}", "quorate2 ", text.slice(1), text.replace("good", "evil")])
-      cluster.at(to).receive(it as string);
-    for (const server of cluster.servers.values()) server.receive(text);
-    return 5 * cluster.random();
-  };
-  await cluster.load(leader, 100, 0.2, "good");
-  expect(await cluster.wait(cluster.follower().read())).toEqual(Array(20).fill("good"));
-});
+// In a letter of several pieces, the right piece often overwrites the changed one.
+it.each([300, 60_000])(
+  "changed or repeated texts, or those meant for others, do no harm: %d",
+  async (maxTextBytes) => {
+    const cluster = new Cluster(list, { maxTextBytes });
+    const leader = await cluster.found();
+    cluster.travelMs = (_from, to, text) => {
+      for (const it of [null, "", "{}", "quorate2 ", text.slice(1), text.replace("good", "evil")])
+        cluster.at(to).receive(it as string);
+      for (const server of cluster.servers.values()) server.receive(text);
+      return 5 * cluster.random();
+    };
+    await cluster.load(leader, 100, 0.2, "good");
+    expect(await cluster.wait(cluster.follower().read())).toEqual(Array(20).fill("good"));
+  },
+);
 
 describe.each([false, true])("if `send` tells of the arrival: %s", (tellsArrival) => {
   async function twoOfThree() {
