@@ -1,7 +1,7 @@
 /**
  * A log that was cut short looks like one whose last write a crash has torn. So the store keeps a
- * mark beside it, which counts the durable texts. The mark is written after each sync and has none
- * of its own, so it can be too low, but never too high.
+ * mark beside it, which counts the durable texts. The mark is written after each sync of the log,
+ * and is not synced itself. So its count can be too low, but never too high.
  */
 import { constants, writeSync } from "node:fs";
 import { type FileHandle, open, readFile } from "node:fs/promises";
