@@ -32,6 +32,9 @@ it("three servers replicate, catch up by a snapshot, and free their ports and fi
   const founder = await start("c", { create: THREE });
   await founder.ready();
   await founder.stop();
+  // A leader keeps its log for a follower that it takes to be alive.
+  const followers = () => first.flatMap((it) => it.status().followers ?? []);
+  await until(() => followers().some(({ id, isSilent }) => id === "c" && isSilent));
   const commands = Array.from({ length: 20 }, (_, at) => `${at}\n\t\ud800`.padEnd(30_000, "é"));
   for (const command of commands) await commit(first, command);
   await Promise.all(first.map((it) => it.stop()));
