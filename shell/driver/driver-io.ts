@@ -15,6 +15,7 @@ import type {
   step,
 } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import type { Sealer } from "../../state-machine/seals/sealer.ts";
 import type { SnapshotTrials } from "../../state-machine/snapshot-trials.ts";
 import type { AddressBook } from "../identity/address-book.ts";
 import type { Admission } from "../interfaces/admission.ts";
@@ -26,7 +27,6 @@ import type { PeerRegistry, SnapshotFiles } from "../interfaces/store.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
 import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
-import type { Digested, Digesting } from "../replica/checkpoints.ts";
 import type { OnLeader } from "./announcements.ts";
 import type { ServerRequest } from "./requests.ts";
 import type { SnapshotPolicy } from "./snapshot-policy.ts";
@@ -79,9 +79,7 @@ export type MachineInput<S> =
     }
   /** The answer to `Pacing.nextSlice`. */
   | { readonly kind: "slice" }
-  | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport }
-  /** The digest that `Digesting.begin` has begun is made. */
-  | { readonly kind: "digested"; readonly digested: Digested };
+  | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport };
 
 export type SnapshotInput =
   /** `peer` needs an image, and the snapshot of entry `after` has none. */
@@ -191,14 +189,15 @@ export interface DriverOptions<S, R> {
   readonly peerRegistry: PeerRegistry;
   readonly admission: Admission;
   readonly addresses: AddressBook;
-  /** Null if the state is not compared with those of other servers. */
-  readonly digesting: Digesting<S> | null;
+  /** Null if this server makes no seals. */
+  readonly sealer: Sealer<S> | null;
+  readonly rewriteHistory?: LogIndex | undefined;
   /** The protections that the options and the machine of the server switch off. */
   readonly switchedOff: readonly SwitchedOff[];
   /** Without it, nothing tests what a snapshot of a machine in memory keeps. */
   readonly trials?: SnapshotTrials<S>;
   /** Called with the machine's state after entries were applied. */
-  readonly onApplied: (state: S) => void;
+  readonly onApplied?: ((state: S) => void) | undefined;
   readonly onLeader?: OnLeader;
   /** Notified of each applied entry and each installed snapshot. */
   readonly subscriptions: Pick<

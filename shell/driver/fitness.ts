@@ -57,10 +57,10 @@ export class Fitness<S, R> {
     return `${id} has applied ${confirmed} entries, and needs ${needed} to serve`;
   }
 
-  /** Whether `id` is a learner whose digest differs from this server's. A quorum judges voters. */
+  /** Whether `id` is a learner whose seal differs from this server's. A quorum judges voters. */
   differs(id: ServerId): boolean {
     const isLearner = !isVoter(configurationOf(this.#shared.state), id);
-    return isLearner && this.#monitor.evidenceOn(id, 0) === "differs";
+    return isLearner && this.#monitor.seals?.evidenceOn(id, 0) === "differs";
   }
 
   /** A restart may bring other code, so each run of a server must apply the log that it found. */
@@ -74,9 +74,9 @@ export class Fitness<S, R> {
   /** Why the learner `id` must not vote yet. If only a comparison is missing, this asks for one. */
   #whyNoVote(id: ServerId): string | null {
     const flaw = this.flawOf(id);
-    if (flaw !== null || this.#monitor.evidenceOn(id, this.#neededBy(id)) !== "missing")
+    if (flaw !== null || this.#monitor.seals?.evidenceOn(id, this.#neededBy(id)) !== "missing")
       return flaw;
-    this.#monitor.awaitDigestOf(id);
+    this.#monitor.seals?.hurryFor(id);
     return `${id} has applied the log, and waits until its state is compared with the leader's`;
   }
 

@@ -2,7 +2,6 @@
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Protection, ProtectionOff } from "../interfaces/server.ts";
-import type { Digesting } from "../replica/checkpoints.ts";
 import type { Monitor } from "../replica/monitor.ts";
 import type { SwitchedOff } from "./driver-io.ts";
 import type { Shared } from "./shared.ts";
@@ -10,13 +9,10 @@ import type { Shared } from "./shared.ts";
 /** What can happen without each protection. */
 export const RISKS: Readonly<Record<Protection, string>> = {
   identity: "a server with an empty or old disk votes at once, which can lose committed commands",
-  "state-comparison": "servers can have different states without an alarm",
+  "state-comparison": "a server can go on serving a wrong state",
   "machine-version": "the `version` of the state machine does not come into force",
   "snapshot-check": "a snapshot that loses data goes unnoticed",
 };
-
-const INCOMPARABLE =
-  "no other member hashes its state alike: they differ in `digest`, `initial` or `version`";
 
 interface Options {
   readonly stateMachine: { readonly version?: number | undefined };
@@ -53,11 +49,10 @@ export class Protections<S, R> {
   }
 
   get off(): readonly ProtectionOff[] {
-    const { switchedOff, admission, digesting } = this.#shared.options;
+    const { switchedOff, admission } = this.#shared.options;
     const found: { readonly [P in Protection]?: string | null } = {
       identity: admission.whyUnchecked,
-      "state-comparison":
-        whyNoComparison(digesting) ?? (this.#monitor.isComparedWithNobody ? INCOMPARABLE : null),
+      "state-comparison": this.#whyNoComparison(),
     };
     return (Object.keys(RISKS) as Protection[]).flatMap((protection) => {
       const cause =
@@ -85,11 +80,11 @@ export class Protections<S, R> {
       log("info", "protection-on", `has the protection ${protection} again`, { protection });
     }
   }
-}
 
-function whyNoComparison<S>(digesting: Digesting<S> | null): string | null {
-  if (digesting === null) return "the stored state machine has no `rangeDigests`";
-  if (digesting.hasEnded) return "hashing the state holds up commands for too long: pass `digest`";
-  if (digesting.hasThrown) return "hashing the state throws";
-  return digesting.scheme() === null ? "one state gives different texts: pass `digest`" : null;
+  #whyNoComparison(): string | null {
+    const { seals } = this.#monitor;
+    if (seals === undefined) return "the stored state machine has no `rangeDigests`";
+    if (!this.#monitor.isComparedWithNobody(this.#shared.state)) return seals.whyOff ?? null;
+    return "no other member makes seals, as during an upgrade";
+  }
 }

@@ -36,6 +36,8 @@ export interface SnapshotsHost extends Pick<DriverIo, "snapshotFiles"> {
   readonly canSkipImage: boolean;
   /** Whether `peer` may get an image of the machine now. If absent, every peer may. */
   readonly mayServe?: (peer: ServerId) => boolean;
+  /** Whether the machine's present state may become a snapshot. If absent, each state may. */
+  readonly isReady?: () => boolean;
   /** Begins to store the machine's present state. */
   readonly save: (snapshot: Snapshot, isForPeer: boolean) => void;
   /** Replaces the decision, so that tests can run seeded bugs. */
@@ -186,6 +188,7 @@ export class Snapshots {
         case "wait":
           return;
         case "take":
+          if (this.#host.isReady?.() === false) return;
           return this.#save(action.index, action.isForPeer);
         case "compact":
           this.#compact(action.index);

@@ -2,6 +2,7 @@
  * Backups of an embedded server. Each function takes the options of `startServer`, and reads only
  * those that it names. They are no methods of a server, so that its mocks need none of them.
  */
+
 import * as Effect from "effect/Effect";
 import { textMachineOf } from "../../state-machine/command-codec.ts";
 import {
@@ -42,6 +43,7 @@ import { readIdentityFile } from "../storage/peer-registry.ts";
 import { NoRoom } from "../storage/room.ts";
 import { readStored, readStoredWith, type Stored } from "../storage/salvage.ts";
 import { wholeOf } from "../storage/snapshot-file.ts";
+import { assertSealed, type SealOptions, sealCheckOf } from "./backup-seal.ts";
 import { checkSimple, type SimpleOptions } from "./options.ts";
 import { internals, type PromiseServer } from "./promise-server.ts";
 
@@ -183,7 +185,10 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
  */
 export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   file: string,
-  options: Pick<BackupOptions<S, R, I, O>, "dataDir" | "machine" | "checkSnapshots"> & {
+  options: Pick<
+    BackupOptions<S, R, I, O>,
+    "dataDir" | "machine" | "checkSnapshots" | "digest" | "rewriteHistory"
+  > & {
     /** Leave out each command at which `machine` throws, even an acknowledged one. */
     readonly skipThrowing?: boolean;
     /** Also take what is whole of a directory that is damaged, quarantined or seems foreign. */
@@ -217,6 +222,9 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   const { cluster, durable, data, ...found } = await readStored(dataDir);
   const warnings = warningsOf(found);
   trust(warnings);
+  const check = skipThrowing
+    ? undefined
+    : sealCheckOf(dataDir, machine, options as SealOptions<S>, durable);
   // Before the replay, because `restore` may overwrite the machine's own fields.
   const isMisread = withMachine(
     dataDir,
@@ -224,8 +232,9 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
     () => options.force !== true && misreadsSnapshot(machine, { durable, data }),
   );
   const replayed = withMachine(dataDir, "it cannot be replayed", () =>
-    replay(machine, durable, data, skipThrowing, checkSnapshots !== false),
+    replay(machine, durable, data, skipThrowing, checkSnapshots !== false, check),
   );
+  if (options.force !== true) assertSealed(dataDir, check);
   const { snapshot, commands, failures } = replayed;
   if (snapshot.lastIndex === 0) fail(dataDir, "its log is empty", "use that of another server");
   if (data === null && commands > 0 && failures.length === commands) {

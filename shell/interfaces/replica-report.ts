@@ -1,5 +1,6 @@
 /** The reports that replicas exchange about their state machines, beside Raft's messages. */
 import type { LogIndex } from "../../kernel/index.ts";
+import type { Note } from "../../state-machine/seals/notes.ts";
 
 /** A replica sends one to each member every few heartbeat intervals. Any may be lost. */
 export interface ReplicaReport {
@@ -7,14 +8,14 @@ export interface ReplicaReport {
   readonly run: string;
   /** It has applied the entries up to here. */
   readonly confirmed: LogIndex;
-  /** `stopped`: it applies nothing. `diverged`: a quorum has another state. */
+  /** `stopped`: it applies nothing. `diverged`: its seal is wrong. */
   readonly health: "sound" | "diverged" | "stopped";
   /** The version that its machine declares. */
   readonly version: number;
   /** It makes a snapshot that may block its event loop. */
   readonly mayPause?: boolean;
-  /** Absent if it takes no digests. */
-  readonly checkpoints?: CheckpointReport;
+  /** Absent if it makes no seals. */
+  readonly seals?: Note;
   readonly outcomes: OutcomeReport;
 }
 
@@ -30,14 +31,4 @@ export interface OutcomeReport extends Notice {
   readonly source: string;
   /** A leader sends such reports between the periodic ones. Only their notice counts. */
   readonly isBrief: boolean;
-}
-
-/** The digests that a replica has taken at the checkpoints of the log. */
-export interface CheckpointReport {
-  /** Names the way in which they are made. Digests of different schemes are not compared. */
-  readonly scheme: string;
-  /** The latest ones, the oldest first. */
-  readonly digests: readonly (readonly [LogIndex, string])[];
-  /** Its state has changed since its last digest, and it has time for another. */
-  readonly wantsNext: boolean;
 }

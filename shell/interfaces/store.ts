@@ -14,9 +14,17 @@ export interface IdentityStore {
   readonly write: (identity: StoredIdentity, mustBeDurable: boolean) => void;
 }
 
+/** Where a server keeps its `SealRecord`. A write that fails is dropped. */
+export interface SealStore {
+  /** Undefined if there is none. */
+  readonly read: () => unknown;
+  readonly write: (record: object, mustBeDurable: boolean) => void;
+}
+
 /** What a server stores about itself and its peers, beside its log. */
 export interface PeerRegistry {
   readonly identity: IdentityStore;
+  readonly seal: SealStore;
   readonly own: () => DataIdentity;
   /** Whether the removal of this server from the cluster was committed. */
   readonly isRemoved: (id: ServerId) => boolean;

@@ -108,7 +108,7 @@ const GAUGES: Readonly<Record<string, string>> = {
 const BY_NAME: Readonly<Record<string, string>> = {
   callbacks_failed: "Calls of onApplied that threw",
   commands_failed: "Committed commands at which the state machine threw",
-  digests: "Digests of the state that were made, to compare it with other replicas",
+  digests: "Seals that were made, to compare the state with other servers and with a replay",
   entries_applied: "Entries applied to the state machine",
   entries_written: "Entries written to the log",
   kernel_steps: "Events that the kernel has handled",

@@ -9,7 +9,7 @@ import { isReserved, recordOf } from "../identity/record.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { MachineFailed } from "../interfaces/server.ts";
 import type { ErrorCode } from "../participation/codes.ts";
-import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf, type Range } from "./ledger.ts";
+import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf } from "./ledger.ts";
 import { afterCommand, headerOf, isSkipped, type Skipped, withoutHeader } from "./sessions.ts";
 import { isExhaustion, isLocal, isStrictRefusal } from "./shared-failure.ts";
 import { takeInitial } from "./state-copies.ts";
@@ -35,15 +35,8 @@ export type Outcome<R> =
 export interface Step<S, R> {
   readonly at: Restored<S>;
   readonly outcome?: Outcome<R>;
-  /**
-   * `checkpoint`: the entry asks each replica for a digest of its state. `unrecorded`: the entry is
-   * a command that failed here, and no verdict has that failure.
-   */
-  readonly mark?: "checkpoint" | "unrecorded";
-  /** For a checkpoint: the part of the state to hash, if the leader has named one. */
-  readonly range?: Range | undefined;
-  /** For a checkpoint: the runs of servers that must not put off its digest. */
-  readonly urgentFor?: readonly string[] | undefined;
+  /** The entry is a command that failed here, and no verdict has that failure. */
+  readonly mark?: "unrecorded";
   /** The command has failed for lack of stack or memory. */
   readonly isExhausted?: boolean;
   /** The command has failed with a `StrictRefusal`. */
@@ -116,6 +109,17 @@ export function commandOf(entry: Entry): string | null {
   return recordOf(command) === null ? command : null;
 }
 
+export function mayChangeState(entry: Entry): boolean {
+  if (entry.payload.kind !== "command") return false;
+  const record = ledgerRecordOf(entry);
+  return record === null || record === "unknown" || record.kind === "failure";
+}
+
+/** What a seal takes for the response of `step`. The wording of a failure may change. */
+export function responseOf({ outcome }: Step<unknown, unknown>): unknown {
+  return outcome?.failure === null ? outcome.response : undefined;
+}
+
 /**
  * Gives the machine `command` as the entry `at.index`. If the machine throws, the step keeps
  * `at.state`, with any change that the machine has made to it in place.
@@ -167,10 +171,7 @@ function applyRecord<S, R>(own: number, at: Restored<S>, entry: Entry): Step<S, 
     const needs = "the release of quorate that the others run";
     return { at, halt: { what, needs, code: "wrong-release" } };
   }
-  if (record.kind === "checkpoint")
-    return record.verdict
-      ? { at }
-      : { at, mark: "checkpoint", range: record.range, urgentFor: record.urgentFor };
+  if (record.kind === "checkpoint") return { at };
   if (record.kind === "failure") return failedStep(at, record.command, record.message);
   if (record.kind === "sessions")
     return { at: { ...at, ledger: { ...at.ledger, sessions: at.ledger.sessions ?? noSessions } } };

@@ -1,7 +1,6 @@
 /**
- * Ledger records: the log entries by which a leader fixes the outcomes of commands, the machine's
- * version, and the entries at which replicas hash their states. The state machine never sees them.
- * Each has the form of an identity record that binds nobody.
+ * Ledger records: the log entries by which a leader fixes the outcomes of commands and the machine's
+ * version. The state machine never sees them. Each has the form of an identity record that binds nobody.
  */
 import type { Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import type { ServerSessions } from "../../state-machine/server-sessions.ts";
@@ -77,32 +76,14 @@ export interface Opening {
   readonly isInSnapshots: boolean;
 }
 
-/**
- * A part of a state on disk that gets a digest of its own. `scheme` names the way of hashing, and
- * `from` says where the part begins: see `RangeDigests`.
- */
-export interface Range {
-  readonly scheme: string;
-  readonly from: string;
-}
-
 export type LedgerRecord =
   | Opening
   /** Precedes the first command of a session. */
   | { readonly kind: "sessions" }
   /** Only read: in a rehearsed term, stands in the place of a command at which the leader threw. */
   | { readonly kind: "failure"; readonly command: string; readonly message: string }
-  /**
-   * With a `verdict`, this record only carries that verdict. Without one, each replica takes a
-   * digest of its state here, or of one `range` of it.
-   */
-  | {
-      readonly kind: "checkpoint";
-      readonly verdict?: Verdict;
-      readonly range?: Range;
-      /** A promotion waits for the digests of these runs of servers. */
-      readonly urgentFor?: readonly string[];
-    };
+  /** Carries a verdict. A stored one may lack it, and then means nothing. */
+  | { readonly kind: "checkpoint"; readonly verdict?: Verdict };
 
 /** What the records up to some entry have fixed. It is part of the replicated state. */
 export interface Ledger extends Omit<Opening, "kind"> {

@@ -296,6 +296,11 @@ export class Replica<S, R> {
     if (this.settings.kind === "in-place") this.#undo();
   }
 
+  /** Has the state of any machine in memory rebuilt, because its seal is wrong. */
+  rejectState(): void {
+    this.state.needsRebuild = true;
+  }
+
   /** Ends a rebuild with the state at `at`, or with the reason why the rebuild has failed. */
   rebuilt(result: { readonly state: S } | string): void {
     this.state.needsRebuild = false;

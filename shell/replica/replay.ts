@@ -2,8 +2,15 @@
 
 import type { Durable, Entry, LogIndex, Snapshot } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import type { ReplayCheck } from "../../state-machine/seals/replay-check.ts";
 import type { MachineFailed } from "../interfaces/server.ts";
-import { beginningOf, type Restored, type Step } from "../outcomes/apply-entry.ts";
+import {
+  beginningOf,
+  mayChangeState,
+  type Restored,
+  responseOf,
+  type Step,
+} from "../outcomes/apply-entry.ts";
 import type { Ledger } from "../outcomes/ledger.ts";
 import { Replica } from "../outcomes/replica.ts";
 import { type ReplicaSettings, replicaStateAt, settingsOf } from "../outcomes/replica-state.ts";
@@ -37,6 +44,8 @@ export interface ReplayPlan<S, R> {
   readonly begin: () => Restored<S>;
   /** Takes each throw for a failure, also if the log has a success. */
   readonly skipsThrowing?: boolean;
+  /** Gets the responses, and the state at its seal. */
+  readonly check?: ReplayCheck<S> | undefined;
 }
 
 /**
@@ -50,11 +59,12 @@ export function replay<S, R>(
   data: Uint8Array | null,
   skipsThrowing = false,
   checksSnapshots = true,
+  check?: ReplayCheck<S>,
 ): Replayed<S> {
   const begin = (): Restored<S> =>
     data === null ? beginningOf(machine) : restored(machine, durable.snapshot, data);
   return replayLog(
-    { machine, settings: settingsOf(machine, false, checksSnapshots), begin, skipsThrowing },
+    { machine, settings: settingsOf(machine, false, checksSnapshots), begin, skipsThrowing, check },
     durable,
   );
 }
@@ -96,9 +106,11 @@ export function* replaying<S, R>(
   replica.state.verdicts.closedUpTo = end;
   const nobody = { term: 0, isOwn: false, appliedByPeers: 0 };
   const counts: Counts = { commands: 0, failures: [], recorded: 0 };
+  const { check } = plan;
+  let until = end;
   const next = (): Entry | undefined => {
     const entry = rest[replica.next - from.index - 1];
-    return replica.isPaused || replica.next > end ? undefined : entry;
+    return replica.isPaused || replica.next > until ? undefined : entry;
   };
   const run = (hasMargin: boolean): void => {
     for (let left = STRIDE, entry = next(); entry && left > 0; left--, entry = next()) {
@@ -107,13 +119,23 @@ export function* replaying<S, R>(
       const passed =
         replica.release(nobody) ?? (plan.skipsThrowing ? replica.releaseFailure() : null);
       if (passed !== null) count(counts, passed.step);
+      if (passed !== null && mayChangeState(entry))
+        check?.responses.add(entry.index, responseOf(passed.step));
     }
   };
-  for (let entry = next(); entry !== undefined; entry = next()) {
-    if (replica.needsMargin(entry)) withStackMargin(() => run(true));
-    else run(false);
-    yield;
+  const runUpTo = function* (index: LogIndex): Generator<void> {
+    until = Math.min(index, end);
+    for (let entry = next(); entry !== undefined; entry = next()) {
+      if (replica.needsMargin(entry)) withStackMargin(() => run(true));
+      else run(false);
+      yield;
+    }
+  };
+  if (check !== undefined) {
+    yield* runUpTo(check.seal.at);
+    if (!replica.isPaused && replica.at.index === check.seal.at) yield* check.compare(replica.at);
   }
+  yield* runUpTo(end);
   if (replica.state.needsRebuild) return yield* replaying(plan, entries, end, reruns);
   return replica.halt ?? { ...replica.at, ...counts };
 }

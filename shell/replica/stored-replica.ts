@@ -43,7 +43,6 @@ export class StoredReplica<V, R> {
    */
   #lastCommand: LogIndex = 0;
   #isOpen = false;
-  #isInstalling = false;
   /** The machine for a `Replica`. Its state is the view. */
   readonly machine: StateMachine<V, R>;
   /** The status of the server that runs this machine. */
@@ -84,11 +83,6 @@ export class StoredReplica<V, R> {
 
   get rangeDigests(): RangeDigests | undefined {
     return this.#own.rangeDigests;
-  }
-
-  /** Whether the machine still has the state that it had after the entry `index`. */
-  isStillAt(index: LogIndex): boolean {
-    return !this.#isInstalling && this.#lastCommand <= index;
   }
 
   /**
@@ -160,13 +154,11 @@ export class StoredReplica<V, R> {
       yield* rest;
       isWhole = true;
     };
-    this.#isInstalling = true;
     await this.#own.install(bytes());
     // Damage shows only at the end of the bytes, so a machine that stopped reading early may have
     // installed a damaged image.
     if (!isWhole) throw new Error("`install` has ended before the end of its bytes");
     this.#lastCommand = image.lastCommand;
-    this.#isInstalling = false;
     return this.#at(snapshot, source);
   }
 

@@ -34,7 +34,14 @@ export function memoryStorage(bootstrap: Configuration): Storage["Service"] {
 export function memoryRegistry(directory: string): PeerRegistry {
   let stored: StoredIdentity = { peers: {} };
   let removed: readonly ServerId[] = [];
+  let seal: unknown;
   return {
+    seal: {
+      read: () => seal,
+      write: (next) => {
+        seal = next;
+      },
+    },
     identity: {
       read: () => stored,
       write: (next) => {

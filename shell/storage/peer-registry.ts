@@ -1,6 +1,6 @@
 /**
- * The file `peers.json`: the incarnation of a data directory, its cluster's identity, and the peer
- * registry. Each format only adds fields to the one before. The first had no number.
+ * The file `peers.json`: the incarnation of a data directory, its cluster's identity, the peer
+ * registry, and its seal. Each format only adds fields to the one before. The first had no number.
  */
 
 import { randomUUID } from "node:crypto";
@@ -36,6 +36,8 @@ interface Contents extends StoredIdentity {
   readonly removed: readonly ServerId[];
   /** The latest runs on this directory, oldest first. Files may lack it, or some runs. */
   readonly runs?: readonly RunStart[];
+  /** It has a format of its own, because a release without seals must still read this file. */
+  readonly seal?: unknown;
 }
 
 function fileOf(directory: string): string {
@@ -161,12 +163,12 @@ export function openPeerRegistry(
   });
   const identity: IdentityStore = {
     read: () => {
-      const { format, directory, removed, runs, ...stored } = file.contents;
+      const { format, directory, removed, runs, seal, ...stored } = file.contents;
       return stored;
     },
     write: (stored, mustBeDurable) => {
-      const { directory, runs } = file.contents;
-      const contents = { ...stored, directory, removed: removed(), ...(runs && { runs }) };
+      const { directory, runs, seal } = file.contents;
+      const contents = { ...stored, directory, removed: removed(), seal, ...(runs && { runs }) };
       if (mustBeDurable) file.write(contents);
       else file.writeSoon(contents);
     },
@@ -178,6 +180,13 @@ export function openPeerRegistry(
   };
   return {
     identity,
+    seal: {
+      read: () => file.contents.seal,
+      write: (seal, mustBeDurable) => {
+        if (mustBeDurable) change({ seal });
+        else file.writeSoon({ ...file.contents, seal });
+      },
+    },
     own: () => ({ directory: file.contents.directory, run, found, writes: writes(), ...lineage }),
     removed,
     isRemoved: (id) => removed().includes(id),

@@ -4,7 +4,7 @@
  */
 import * as Schema from "effect/Schema";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";
-import { MAX_DIGESTS } from "../replica/digests.ts";
+import { isNote } from "../../state-machine/seals/notes.ts";
 import { parseAddress } from "./options.ts";
 
 const Name = Schema.String.check(Schema.isMinLength(1));
@@ -108,16 +108,12 @@ export const RefusalSchema = Schema.Struct({
   ...GreetingSchema.fields,
 });
 
-const Digests = Schema.Array(Schema.Tuple([Count, Short])).check(Schema.isMaxLength(MAX_DIGESTS));
-
 export const ReportSchema = Schema.Struct({
   run: Name,
   confirmed: Count,
   version: Count,
   mayPause: Schema.optionalKey(Schema.Boolean),
-  checkpoints: Schema.optionalKey(
-    Schema.Struct({ scheme: Short, digests: Digests, wantsNext: Schema.Boolean }),
-  ),
+  seals: Schema.optionalKey(Schema.declare(isNote)),
   outcomes: Schema.Struct({
     after: Count,
     upTo: Count,

@@ -27,8 +27,6 @@ type Outer<S> = Server<Sessions<S>, SessionResponse<string>>;
 const TIME_TO_RECOVER = 30_000;
 /** How long a disk takes for a snapshot, in milliseconds. */
 const SNAPSHOT_TIME = 20;
-/** How long a server takes for a digest. */
-const DIGEST_TIME = 5;
 /** How long a leader waits before it hears that a snapshot is lost. */
 const PAUSE = 100;
 /** Milliseconds. With clocks that drift, a slow leader's lease still ends before others vote. */
@@ -243,16 +241,6 @@ export class DriverRun<S, R> {
       for (const time of this.#injector.arrivals(flight.from, flight.to)) {
         this.#events.after(time, () => this.#cluster.deliverReport(flight));
       }
-    }
-    for (const server of this.#cluster.servers) {
-      const { digesting } = server;
-      if (digesting === undefined || this.#scheduled.has(digesting)) continue;
-      this.#scheduled.add(digesting);
-      this.#events.after(DIGEST_TIME, () => {
-        if (server.digesting !== digesting) return;
-        this.#count("digests");
-        this.#cluster.completeDigest(server);
-      });
     }
   }
 

@@ -10,7 +10,7 @@ export function standIns<S, R>(id: ServerId, state: S, index = 0) {
     ...identityOf<S, R>(server),
     maxCommandChars: 1 << 20,
     oversizeReason: () => null,
-    digesting: null,
+    sealer: null,
     switchedOff: [],
     subscriptions: new Subscriptions<S, R>({ index, state }, "immutable"),
   };

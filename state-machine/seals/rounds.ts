@@ -1,0 +1,132 @@
+/** A leader's part in one term: it calls for seals, gathers the answers, and gives its verdict. */
+import {
+  configurationOf,
+  isMember,
+  type LogIndex,
+  lastIndex,
+  type ServerId,
+  type State,
+  type Term,
+} from "../../kernel/index.ts";
+import { type Answer, type Call, isSameRound } from "./notes.ts";
+import { type Likeness, likenessOf } from "./seal.ts";
+import { type Ballot, verdictOf } from "./votes.ts";
+
+/** What the leader knows of its own state. */
+export interface Facts {
+  readonly now: number;
+  /** The last entry that may have changed it. */
+  readonly changedAt: LogIndex;
+  /** The least time between two rounds. */
+  readonly restMs: number;
+  /** For how long it waits for a voter's answer, after its own. */
+  readonly patience: number;
+  readonly isOld: boolean;
+}
+
+export interface Compared {
+  readonly at: LogIndex;
+  readonly kind: Likeness["kind"];
+}
+
+export class Rounds {
+  readonly term: Term;
+  call: Call | undefined;
+  /** The last answer of each member, the leader included. It may be of an earlier round. */
+  readonly #answers = new Map<ServerId, Answer>();
+  /** How each member's seal was last compared with the leader's. */
+  readonly compared = new Map<ServerId, Compared>();
+  readonly #id: ServerId;
+  readonly #ballots = new Map<ServerId, Ballot>();
+  readonly #hurriedFor = new Set<ServerId>();
+  #isHurried = false;
+  #needsAnother = false;
+  #answeredAt: number | undefined;
+  /** A state on disk is compared range by range, in a *pass*. Any other has one round in a pass. */
+  #pass = { at: 0, next: "" };
+  #isRepeat = false;
+
+  constructor(id: ServerId, term: Term) {
+    this.#id = id;
+    this.term = term;
+  }
+
+  /** The other members that say that their states differ. */
+  get disputants(): readonly ServerId[] {
+    const isOther = (id: ServerId): boolean => id !== this.#id;
+    const peers = [...this.#answers].flatMap(([id, it]) => (it.disputes === undefined ? [] : id));
+    return peers.filter(isOther).sort();
+  }
+
+  heard(peer: ServerId, answer: Answer, now: number): void {
+    const last = this.#answers.get(peer);
+    if (answer.term !== this.term || answer.number < (last?.number ?? 0)) return;
+    this.#answers.set(peer, answer);
+    if (!isSameRound(answer, this.call) || answer.status === "waiting") return;
+    const isLate = !this.#ballots.has(peer) && this.call?.verdict?.by === "leader";
+    if (isLate || answer.status === "missed") this.#needsAnother = true;
+    this.#ballots.set(peer, answer);
+    if (peer === this.#id && this.#answeredAt === undefined) {
+      this.#answeredAt = now;
+      if (!this.#isRepeat) this.#pass.next = answer.next ?? "";
+    }
+    for (const id of peer === this.#id ? this.#ballots.keys() : [peer]) this.#compare(id);
+  }
+
+  /** `peer` has restarted, perhaps with other code. */
+  forget(peer: ServerId): void {
+    for (const it of [this.#answers, this.compared, this.#ballots, this.#hurriedFor])
+      it.delete(peer);
+  }
+
+  /** Skips the next rest, because a promotion waits. It does so only once for each run of `peer`. */
+  hurryFor(peer: ServerId): void {
+    this.#isHurried ||= !this.#hurriedFor.has(peer);
+    this.#hurriedFor.add(peer);
+  }
+
+  /** Gives `call` its verdict, or replaces it by the next one. */
+  tick(state: State, facts: Facts): void {
+    const { call } = this;
+    const { now, patience } = facts;
+    const isOverdue = now - (this.#answeredAt ?? now) >= patience;
+    if (call && !call.verdict && this.#answeredAt !== undefined) {
+      const verdict = verdictOf(this.#id, this.#ballots, configurationOf(state), isOverdue);
+      if (verdict) this.call = { ...call, verdict };
+      if (verdict || !(isOverdue || this.#isHurried || this.#hasAllBallots(state))) return;
+    } else if (call && !call.verdict) return;
+    if (now - (this.#answeredAt ?? -Infinity) < facts.restMs && !this.#isHurried) return;
+    for (const id of this.#answers.keys())
+      if (!isMember(configurationOf(state), id) && id !== this.#id) this.forget(id);
+    this.#begin(lastIndex(state.log), facts);
+  }
+
+  #hasAllBallots(state: State): boolean {
+    return configurationOf(state).voters.every((id) => this.#ballots.has(id));
+  }
+
+  #begin(at: LogIndex, { changedAt, isOld }: Facts): void {
+    const hasMore = this.#pass.next !== "" || changedAt > this.#pass.at;
+    // A range in dispute is repeated in every other round, or a repair would never show.
+    const disputed = [...this.#answers.values()].find(
+      (it) => it.disputes !== undefined && it.next !== undefined,
+    )?.disputes;
+    const isWanted = hasMore || this.#needsAnother || this.#isHurried || disputed !== undefined;
+    if (this.call && !isWanted) return;
+    this.#isRepeat = disputed !== undefined && !(this.#isRepeat && hasMore);
+    const from = this.#isRepeat ? (disputed as string) : this.#pass.next;
+    if (!this.#isRepeat && from === "") this.#pass.at = at;
+    this.call = { term: this.term, number: (this.call?.number ?? 0) + 1, at, from, isOld };
+    this.#ballots.clear();
+    this.#answeredAt = undefined;
+    this.#needsAnother = this.#isHurried = false;
+  }
+
+  #compare(peer: ServerId): void {
+    const [own, theirs] = [this.#answers.get(this.#id), this.#answers.get(peer)];
+    if (!own || !theirs || !this.call || !this.#ballots.has(this.#id)) return;
+    if (own.status === "missed" || theirs.status === "missed") return;
+    const kind = own.seal && theirs.seal ? likenessOf(own.seal, theirs.seal).kind : "unknown";
+    this.compared.set(peer, { at: this.call.at, kind });
+  }
+}

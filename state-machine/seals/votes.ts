@@ -1,0 +1,55 @@
+/** The rule by which a leader decides whose seal stands. It is a pure function. */
+import { type Configuration, isQuorum, isVoter, type ServerId } from "../../kernel/index.ts";
+import { likenessOf, type Seal } from "./seal.ts";
+
+/**
+ * `outvoted`: its seal has differed from one that stood. `unreplayed`: its replay has not given its
+ * stored seal. Neither kind of server serves.
+ */
+export type Standing = "sound" | "outvoted" | "unreplayed";
+
+/** What one server says in one round. */
+export interface Ballot {
+  readonly standing: Standing;
+  /** Absent if it could make none. */
+  readonly seal?: Seal | undefined;
+}
+
+export interface Verdict {
+  readonly seal: Seal;
+  /**
+   * Who has this seal. `majority`: a quorum has just this one. `tolerance`: no seal of a quorum
+   * differs from it. `leader`: no quorum agrees, and only the leader's responses were acknowledged.
+   */
+  readonly by: "majority" | "tolerance" | "leader";
+}
+
+/**
+ * The seal that stands is always that of a server that serves, so no verdict stops them all.
+ * Undefined while there is none. With `isOverdue`, the voters without a ballot are not awaited.
+ */
+export function verdictOf(
+  leader: ServerId,
+  ballots: ReadonlyMap<ServerId, Ballot>,
+  configuration: Configuration,
+  isOverdue: boolean,
+): Verdict | undefined {
+  // Servers with a changed `apply` agree with each other, and must not outvote the old results.
+  const votes = [...ballots].flatMap(([id, { standing, seal }]) =>
+    seal && standing !== "unreplayed" && isVoter(configuration, id) ? { id, standing, seal } : [],
+  );
+  const sound = votes.filter((it) => it.standing === "sound");
+  const own = sound.find((it) => it.id === leader);
+  for (const { seal } of own ? [own, ...sound] : sound) {
+    const saying = (kind: string, among: typeof votes): ServerId[] =>
+      among.filter((it) => likenessOf(it.seal, seal).kind === kind).map((it) => it.id);
+    const equal = saying("equal", votes);
+    if (isQuorum(configuration, equal)) return { seal, by: "majority" };
+    if (isQuorum(configuration, [...equal, ...saying("alike", sound)]))
+      return { seal, by: "tolerance" };
+  }
+  const voters = [...configuration.voters, ...configuration.outgoingVoters];
+  if (own === undefined || !(isOverdue || voters.every((id) => ballots.has(id)))) return undefined;
+  const isDisputed = votes.some((it) => likenessOf(it.seal, own.seal).kind === "differs");
+  return isDisputed ? { seal: own.seal, by: "leader" } : undefined;
+}
