@@ -52,3 +52,5 @@ export const KEEPS_LOG = "this server can take no snapshot, and must keep its wh
 /** The starts of the alarms for a founder that waits, and for a letter with a wrong stamp. */
 export const FIRST_START = "the first start needs all founders";
 export const WRONG_STORE = "a server is refused";
+/** The start of each alarm of the seals. */
+export const WRONG_STATE = "a state is wrong";

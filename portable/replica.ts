@@ -3,13 +3,18 @@
 import type { AppliedEntry } from "../host/index.ts";
 import type { Entry } from "../kernel/index.ts";
 import { adviceOnSnapshots } from "../state-machine/default-snapshot.ts";
+import type { Remedies } from "../state-machine/seals/advice.ts";
+import { finished } from "../state-machine/seals/fingerprint.ts";
+import type { SealRecord } from "../state-machine/seals/record.ts";
+import type { Sealer } from "../state-machine/seals/sealer.ts";
+import { Seals } from "../state-machine/seals/seals.ts";
 import { SnapshotCheck } from "../state-machine/snapshot-check.ts";
 import { SnapshotTrials } from "../state-machine/snapshot-trials.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
 import { isObject, isOfPlainData } from "../state-machine/state-parts.ts";
 import { versionOf } from "../state-machine/version.ts";
 import { convertedFrom } from "../state-machine/wrapped-initial.ts";
-import { explained, KEEPS_LOG, messageOf } from "./errors.ts";
+import { explained, KEEPS_LOG, messageOf, WRONG_STATE } from "./errors.ts";
 import type { Settings } from "./settings.ts";
 import type { AppliedEvent } from "./types.ts";
 
@@ -17,14 +22,23 @@ import type { AppliedEvent } from "./types.ts";
 const ENTRY_CHARS = 100;
 const MIN_LOG_CHARS = 1 << 20;
 
+const REMEDIES: Remedies = {
+  change: "give the change a new command",
+  save: "let the leader run without writes until its `snapshotIndex` stays the same",
+  replace: "start it on an empty store under a new name, and swap the names with `changeMembers`",
+};
+
 export class Replica<S, R> {
   state: S;
   index = 0;
+  /** Undefined with `digest: false`. */
+  seals: Seals<S> | undefined;
   readonly listeners = new Set<(event: AppliedEvent<R>) => void>();
   readonly #settings: Settings;
   readonly #machine: StateMachine<S, R>;
   /** Undefined with `checkSnapshots: false`. */
   readonly #trials: SnapshotTrials<S> | undefined;
+  #initialImage: string | undefined;
   /** The alarm for a snapshot or a trial that has failed. The next good one ends it. */
   #failure: string | undefined;
   /** The index of the last snapshot, or of the last attempt at one. */
@@ -46,14 +60,27 @@ export class Replica<S, R> {
   /** Begins with a copy of the initial state, because other servers may have the same `initial`. */
   begin(): void {
     const image = explained("the snapshot of entry 0 failed", () => this.#snapshot());
+    this.#initialImage = image;
     this.install(0, image);
     this.#trials?.check.compare(this.#machine.initial, this.state);
   }
 
-  /** What the check of snapshots has found. */
+  /** Returns the record to store. */
+  startSeals(sealer: Sealer<S>, record: SealRecord): SealRecord {
+    const { id, runtime, electionTimeout } = this.#settings;
+    const now = (): number => runtime.now();
+    const host = { id, electionTimeout, remedies: REMEDIES, now, stopwatch: now };
+    this.seals = new Seals({ ...host, sealer, record, index: this.index });
+    return record;
+  }
+
+  /** What the seals and the check of snapshots have found. */
   get alarms(): readonly string[] {
-    if (this.#failure !== undefined) return [this.#failure];
-    return this.#trials?.check.doubts.map(({ text }) => `this server ${text}`) ?? [];
+    const { refusal = [], alarms = [] } = this.seals ?? {};
+    const ofSeals = alarms.concat(refusal).map((it) => `${WRONG_STATE}: ${it}`);
+    if (this.#failure !== undefined) return [...ofSeals, this.#failure];
+    const doubts = this.#trials?.check.doubts ?? [];
+    return [...ofSeals, ...doubts.map(({ text }) => `this server ${text}`)];
   }
 
   /**
@@ -65,10 +92,11 @@ export class Replica<S, R> {
     if (payload.kind === "command") {
       const { command } = payload;
       const own = explained(this.#placeOf(index), () => this.#run(command, index));
+      this.seals?.applied(index, own);
       if (isAwaited) response = this.copy(own);
-      for (const listener of [...this.listeners])
+      for (const listener of this.seals?.refusal ? [] : [...this.listeners])
         listener({ kind: "applied", index, command, result: this.copy(own) });
-    }
+    } else this.seals?.passed(index);
     this.index = index;
     this.#charsSince += ENTRY_CHARS;
     return { index, term, response };
@@ -96,9 +124,35 @@ export class Replica<S, R> {
   install(index: number, image: string): void {
     this.state = this.#restore(image);
     this.index = index;
+    this.seals?.installed(index);
     this.#noteSnapshot(image);
     this.#trials?.check.restored(image.length);
-    for (const listener of [...this.listeners]) listener({ kind: "gap", index });
+    this.announceGap();
+  }
+
+  /** Tells the listeners to look at the state again. */
+  announceGap(): void {
+    for (const listener of [...this.listeners]) listener({ kind: "gap", index: this.index });
+  }
+
+  /** Makes the state anew from the snapshot of entry `base`, because its seal is wrong. */
+  rebuild(base: number, image: string | undefined, entries: readonly Entry[]): void {
+    const seals = this.seals as Seals<S>;
+    const check = seals.rebuild as NonNullable<typeof seals.rebuild>;
+    let state = this.#restore(image ?? (this.#initialImage as string));
+    if (base === check.seal.at) finished(check.compare({ ...this, state }));
+    for (const { index, payload } of entries) {
+      if (payload.kind === "command") {
+        const apply = () => this.#machine.apply(state, payload.command, index, 0);
+        const result = explained(this.#placeOf(index), apply);
+        state = result.state;
+        check.responses.add(index, result.response);
+      }
+      if (index === check.seal.at) finished(check.compare({ ...this, state }));
+    }
+    if (!seals.rebuilt()) return;
+    this.state = state;
+    if (!seals.refusal) this.announceGap();
   }
 
   /**
@@ -106,7 +160,11 @@ export class Replica<S, R> {
    * have the same state, so a stop would end the whole cluster, and the log still has all the data.
    */
   dueSnapshot(): string | undefined {
-    if (!this.needsSnapshot) return undefined;
+    const { seals } = this;
+    const isDue = seals?.needsSnapshot || (this.needsSnapshot && !seals?.refusal);
+    if (!isDue || seals?.prepare(this, "snapshot", () => true) === false) return undefined;
+    if (seals) seals.needsSnapshot = false;
+    if (this.index === this.#snapshotIndex) return undefined;
     try {
       const image = this.#snapshot();
       this.#failure = undefined;

@@ -2,6 +2,8 @@
 
 import { baseIndex, configurationOf, lastIndex } from "../kernel/index.ts";
 import { withDefaultSnapshot } from "../state-machine/default-snapshot.ts";
+import { recordAtStart } from "../state-machine/seals/record.ts";
+import { sealerOf } from "../state-machine/seals/sealer.ts";
 import type { StateMachine, TextMachineOptions } from "../state-machine/state-machine.ts";
 import { messageOf, OutcomeUnknown, Refused, Stopped } from "./errors.ts";
 import { Loop } from "./loop.ts";
@@ -37,20 +39,27 @@ export async function startServer<S, R>(
   options: ServerOptions<S, R, TextMachineOptions<S, R>>,
 ): Promise<RunningServer<S, R>> {
   const settings = settingsOf(options);
-  const { id, store, create } = options;
+  const { id, store, create, digest, rewriteHistory } = options;
   const machine = withDefaultSnapshot(options.machine);
   const replica = new Replica(settings, machine);
   const log = new StoredLog(settings, store);
   const { durable, image } = await log.load(create);
+  const { lastIndex: index } = durable.snapshot;
+  const record = recordAtStart(log.seal, index + durable.entries.length > 0, rewriteHistory);
+  // Before `restore`, which may close or overwrite the initial state.
+  const sealer = digest === false ? undefined : sealerOf(machine, digest);
   if (image === null) replica.begin();
   else replica.install(durable.snapshot.lastIndex, image);
+  if (sealer) log.seal = replica.startSeals(sealer, record);
   // After a kill or a failed write, `load` may return texts that a power cut would still take away.
   // Writing them again makes them durable before the server acts on them.
   await log.rewrite(durable, image);
 
   const loop = new Loop(settings, replica, log, durable, image);
-  const stale = <V>(part?: (state: S) => V): V =>
-    replica.copy(part ? part(replica.state) : replica.state) as V;
+  const stale = <V>(part?: (state: S) => V): V => {
+    if (part || machine.isImmutable) replica.seals?.expose(replica);
+    return replica.copy(part ? part(replica.state) : replica.state) as V;
+  };
   return {
     id,
     failed: loop.failed,
@@ -69,6 +78,8 @@ export async function startServer<S, R>(
       if (![voters, learners].every(Array.isArray) || Object.keys(others).length > 0)
         throw new Refused("malformed", "expected { voters, learners }");
       const members = { voters: [...voters], learners: [...learners] };
+      const objection = loop.sealing?.objectionTo(voters, loop.host.kernel);
+      if (objection) throw new Refused("not-caught-up", objection);
       return loop.request((ticket) => ({ kind: "propose-configuration", ticket, ...members }));
     },
     transfer: async (to) => loop.request((ticket) => ({ kind: "transfer-leadership", ticket, to })),
@@ -116,7 +127,7 @@ function statusOf<S, R>(id: string, loop: Loop<S, R>, replica: Replica<S, R>): S
         isSilent: peer.silentFor === 2,
       })),
     isRemoved: loop.isRemoved,
-    trouble: loop.trouble,
+    trouble: loop.whyNotServing,
     alarms: loop.alarms,
   };
 }

@@ -42,7 +42,8 @@ export interface ServerOptions<S, R, M = StateMachine<S, R>> {
   readonly onLeader?: OnLeader | undefined;
   /**
    * Called with each text that appears in `status().alarms`. Without it, the server writes only
-   * these to the console: that it waits for a founder, refuses a server, or can take no snapshot.
+   * these to the console: that it waits for a founder, refuses a server, can take no snapshot, or
+   * has found a wrong state.
    */
   readonly onAlarm?: ((alarm: string) => void) | undefined;
   /** In milliseconds. By default, 400 and a fifth of `electionTimeout`. */
@@ -55,6 +56,16 @@ export interface ServerOptions<S, R, M = StateMachine<S, R>> {
    * is safe only if `restore` has no side effects. `false` checks nothing.
    */
   readonly checkSnapshots?: boolean | "round-trip";
+  /**
+   * The text, whole or in parts, that equal states have in common. Seals then hash that, in place of
+   * the state or its snapshot. `false` makes no seals.
+   */
+  readonly digest?: ((state: S) => string | Iterable<string>) | false | undefined;
+  /**
+   * Accepts that a replay of the log up to this entry gives another state than it did. The server's
+   * refusal names the entry. Later seals are still checked, so the option may stay.
+   */
+  readonly rewriteHistory?: number | undefined;
   /** How many requests may wait at a time. The default is 10,000. */
   readonly maxRequests?: number;
   /** The most bytes, in UTF-8, of one text for `store` or `send`. The default is 60,000. */
@@ -172,7 +183,7 @@ export interface Status {
   readonly followers?: readonly Follower[];
   /** Whether this server has learned that it was removed. A removed learner may never learn it. */
   readonly isRemoved?: boolean;
-  /** Why this server does not take part, if it does not. */
+  /** Why this server does not take part or answers nobody, if that is so. */
   readonly trouble: string | undefined;
   /** What needs your attention although the server runs, such as the last text that it refused. */
   readonly alarms: readonly string[];

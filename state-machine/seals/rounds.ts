@@ -58,6 +58,10 @@ export class Rounds {
     return peers.filter(isOther).sort();
   }
 
+  isUnsound(peer: ServerId): boolean {
+    return (this.#answers.get(peer)?.standing ?? "sound") !== "sound";
+  }
+
   heard(peer: ServerId, answer: Answer, now: number): void {
     const last = this.#answers.get(peer);
     if (answer.term !== this.term || answer.number < (last?.number ?? 0)) return;

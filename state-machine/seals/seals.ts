@@ -106,11 +106,6 @@ export class Seals<S> {
     return this.rebuild !== undefined || (this.#expected?.at ?? Infinity) <= this.#index;
   }
 
-  /** Whether the host should call `prepare` again without waiting for an input. */
-  get hasWork(): boolean {
-    return this.#printer.isBusy || this.isInDoubt || this.isDueBy(this.#index);
-  }
-
   /** Whether the state after the entry `index` is needed, so that no command may run ahead. */
   isDueBy(index: LogIndex): boolean {
     return this.#attendance.isDueBy(index) || (this.#expected?.at ?? Infinity) <= index;
@@ -269,6 +264,11 @@ export class Seals<S> {
     if (kind === "unknown") return undefined;
     if (kind === "differs") return kind;
     return at >= Math.min(upTo, this.#changedAt) ? "equal" : "missing";
+  }
+
+  /** At a leader: whether `peer` has said that it does not serve. */
+  isUnsound(peer: ServerId): boolean {
+    return this.#rounds?.isUnsound(peer) ?? false;
   }
 
   /** A promotion of `peer` waits for a round. */

@@ -1,0 +1,68 @@
+/** Carries the notes on seals between servers, and keeps a wrong server from leading. */
+import {
+  configurationOf,
+  isVoter,
+  latestConfiguration,
+  type Message,
+  type ServerId,
+  type State,
+} from "../kernel/index.ts";
+import type { Note } from "../state-machine/seals/notes.ts";
+import type { Seals } from "../state-machine/seals/seals.ts";
+import type { Settings } from "./settings.ts";
+
+export class Sealing<S> {
+  readonly #settings: Settings;
+  readonly #seals: Seals<S>;
+  /** By peer: the last note that it was sent. */
+  readonly #sent = new Map<ServerId, { news: number; term: number; at: number }>();
+  #transferAt: number | undefined;
+
+  constructor(settings: Settings, seals: Seals<S>) {
+    this.#settings = settings;
+    this.#seals = seals;
+  }
+
+  /** A note travels with a message if it is new, and otherwise twice in an election timeout. */
+  noteFor({ kind, to }: Message, state: State): Note | undefined {
+    if (!kind.startsWith("append-entries")) return undefined;
+    const { runtime, electionTimeout } = this.#settings;
+    const sent = { news: this.#seals.news, term: state.currentTerm, at: runtime.now() };
+    const last = this.#sent.get(to);
+    const isKnown = last?.news === sent.news && last.term === sent.term;
+    if (isKnown && sent.at - last.at < electionTimeout / 2) return undefined;
+    this.#sent.set(to, sent);
+    return this.#seals.noteFor(to, state);
+  }
+
+  /** To whom a leader that refuses should hand over now. It first hears how the others are. */
+  successor(state: State): ServerId | undefined {
+    const { id, runtime, electionTimeout } = this.#settings;
+    const { role } = state;
+    if (role.kind !== "leader" || this.#seals.refusal === undefined) {
+      this.#transferAt = undefined;
+      return undefined;
+    }
+    this.#transferAt ??= runtime.now() + electionTimeout;
+    if (runtime.now() < this.#transferAt) return undefined;
+    this.#transferAt = runtime.now() + electionTimeout;
+    const others = role.peers.filter((it) => it.id !== id && it.silentFor < 2);
+    return others.find(
+      (it) => isVoter(configurationOf(state), it.id) && !this.#seals.isUnsound(it.id),
+    )?.id;
+  }
+
+  /** Why one of `voters` must not be promoted yet; undefined if all may. */
+  objectionTo(voters: readonly ServerId[], state: State): string | undefined {
+    const { index, configuration } = latestConfiguration(state);
+    for (const id of voters.filter((it) => configuration.learners.includes(it))) {
+      const evidence = this.#seals.evidenceOn(id, index);
+      if (evidence === "differs" || this.#seals.isUnsound(id))
+        return `the state of ${id} differs from the leader's, so one of them runs the wrong code`;
+      if (evidence !== "missing") continue;
+      this.#seals.hurryFor(id);
+      return `the state of ${id} has yet to be compared with the leader's`;
+    }
+    return undefined;
+  }
+}
