@@ -112,18 +112,14 @@ const SAME_RESULTS: Record<string, Deploy> = {
       return ok({ payments: old.payments + 1, cents }, { cents });
     },
   })),
-  becomeImmutable: change(
-    plain.settings,
-    () => ({
-      isImmutable: true,
-      apply(values, line) {
-        const [key, value] = line.split("=");
-        const { [key]: _old, ...others } = values;
-        return ok(value === "" ? others : { ...others, [key]: value });
-      },
-    }),
-    { view: (values) => sorted(Object.entries(values)) },
-  ),
+  becomeImmutable: change(plain.settings, () => ({
+    isImmutable: true,
+    apply(values, line) {
+      const [key, value] = line.split("=");
+      const { [key]: _old, ...others } = values;
+      return ok(value === "" ? others : { ...values, [key]: value });
+    },
+  })),
   changeInPlace: change(
     plain.votes,
     () => ({
