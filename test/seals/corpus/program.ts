@@ -45,8 +45,10 @@ export interface Program {
   readonly command: (i: number) => Loose;
   /** What readers call on the state. */
   readonly view: (state: Loose) => unknown;
+  /** What a caller does with a response. */
+  readonly use?: (response: Loose) => unknown;
   /** A server that applies this in place of a right command differs from then on. */
-  readonly wrong: Loose;
+  readonly wrong?: Loose;
 }
 
 export interface Deploy {
