@@ -6,8 +6,10 @@ import { suiteFolder } from "../tools/folders.ts";
 import { PROGRAMS } from "./corpus/index.ts";
 import { buildOf, type Release, releaseIn } from "./lives/build.ts";
 import { lifeOfDeploy } from "./lives/lives.ts";
-import { ON_DISK, PORTABLE, settingsFor } from "./lives/suite.ts";
+import { ONE_ON_DISK, PORTABLE, settingsFor, THREE_ON_DISK } from "./lives/suite.ts";
 import { TRAP_PROGRAMS } from "./traps/programs.ts";
+
+const SETTINGS = { ...ONE_ON_DISK, ...THREE_ON_DISK, ...PORTABLE };
 
 const root = suiteFolder();
 let latest: Release;
@@ -17,7 +19,7 @@ beforeAll(async () => {
 });
 
 for (const [name, program] of Object.entries({ ...PROGRAMS, ...TRAP_PROGRAMS })) {
-  for (const [where, setting] of settingsFor({ ...ON_DISK, ...PORTABLE }, program)) {
+  for (const [where, setting] of settingsFor(SETTINGS, program)) {
     it(`the program ${name} goes on through an upgrade, on ${where}`, () =>
       lifeOfDeploy({ before: buildOf(program, latest), after: buildOf(program) }, setting));
   }

@@ -17,8 +17,9 @@ export const IN_MEMORY: Settings = {
   "three full servers": { site: inMemory, size: 3 },
 };
 
-export const ON_DISK: Settings = {
-  "one full server on disk": { site: onDisk, size: 1, restores: true },
+export const ONE_ON_DISK: Settings = { "one full server on disk": { site: onDisk, size: 1 } };
+
+export const THREE_ON_DISK: Settings = {
   "three full servers on disk": { site: onDisk, size: 3, restores: true },
 };
 
