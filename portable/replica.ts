@@ -74,6 +74,12 @@ export class Replica<S, R> {
     return record;
   }
 
+  /** Why it must answer nobody. */
+  get refusal(): string | undefined {
+    const refusal = this.seals?.refusal;
+    return refusal && `its state machine has diverged: ${refusal}`;
+  }
+
   /** What the seals and the check of snapshots have found. */
   get alarms(): readonly string[] {
     const { refusal = [], alarms = [] } = this.seals ?? {};

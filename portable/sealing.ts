@@ -3,7 +3,6 @@ import {
   configurationOf,
   isVoter,
   latestConfiguration,
-  type Message,
   type ServerId,
   type State,
 } from "../kernel/index.ts";
@@ -24,8 +23,8 @@ export class Sealing<S> {
   }
 
   /** A note travels with a message if it is new, and otherwise twice in an election timeout. */
-  noteFor({ kind, to }: Message, state: State): Note | undefined {
-    if (!kind.startsWith("append-entries")) return undefined;
+  noteFor(to: ServerId, state: State): Note | undefined {
+    if (state.leaderId === null) return undefined;
     const { runtime, electionTimeout } = this.#settings;
     const sent = { news: this.#seals.news, term: state.currentTerm, at: runtime.now() };
     const last = this.#sent.get(to);
