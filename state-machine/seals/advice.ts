@@ -22,13 +22,14 @@ export interface Fault extends Finding {
   readonly from: "stored" | "majority" | "leader";
 }
 
+const STORED = "is not what it was before this replay of the log";
 const CAUSES =
   "The cause may be other code in `apply` or another `initial`; a clock, chance or a local " +
   "setting in `apply`; or a reader that has changed the state";
 
 export function findingText({ at, what, from }: Fault): string {
   const other = {
-    stored: "is not what it was before this replay of the log",
+    stored: STORED,
     majority: "differs from that of a majority",
     leader: "differs from the leader's, and no majority agrees",
   }[from];
@@ -55,12 +56,17 @@ export function oldDifferenceText(fault: Fault, { replace }: Remedies): string {
   return `${findingText(fault)}.${wayOut} It goes on serving, because it has not agreed once yet`;
 }
 
+const IF_HARMLESS = "If equal states can have different texts, pass the option `digest`";
+
 export function otherTextAlarm(at: LogIndex): string {
-  return (
-    `after entry ${at}, the text of its snapshot differs from the leader's, though no recent ` +
-    "response does. If equal states can have different texts, pass the option `digest`. " +
-    "Otherwise find the server with the wrong code, and replace it"
-  );
+  const what = "the text of its snapshot differs from the leader's, though no recent response does";
+  return `after entry ${at}, ${what}. ${IF_HARMLESS}. Otherwise replace the wrong server`;
+}
+
+export function replayedTextAlarm(at: LogIndex): string {
+  const what = `the text of its snapshot ${STORED}, though the recent responses are`;
+  const otherwise = "Otherwise old commands have new results: start the earlier code again";
+  return `after entry ${at}, ${what}. ${IF_HARMLESS}. ${otherwise}`;
 }
 
 export const REBUILT = "It has rebuilt its state from its log";

@@ -10,8 +10,8 @@ export interface Print {
   readonly fields?: Readonly<Record<string, number>> | undefined;
   /** With an own snapshot: the hashes of the latest responses. `sum` covers the snapshot's text. */
   readonly responses?: Readonly<Record<LogIndex, number>> | undefined;
-  /** That text has a time or the like, so equal states have different ones. */
-  readonly isVague?: boolean | undefined;
+  /** Names the format of that text. Absent if it has a time or the like, so that texts vary. */
+  readonly format?: number | undefined;
   /** For a state on disk: where the hashed range begins, and the next one; "" after the last. */
   readonly from?: string | undefined;
   readonly next?: string | undefined;
@@ -27,7 +27,8 @@ export interface Seal extends Print {
  * text may have a cache, or keys in another order. `unknown`: the seals cannot be compared.
  */
 export type Likeness =
-  | { readonly kind: "equal" | "alike" | "unknown" }
+  | { readonly kind: "equal" | "unknown" }
+  | { readonly kind: "alike"; readonly hasSameFormat: boolean }
   | { readonly kind: "differs"; readonly what: string };
 
 /** Beyond so many fields that only one seal names, trying their subsets takes too long. */
@@ -40,7 +41,8 @@ export function likenessOf(one: Print, other: Print): Likeness {
   const [mine, theirs] = [one.responses, other.responses];
   if (!mine || !theirs) return { kind: "differs", what: "the state" };
   const index = Object.keys(mine).find((at) => (theirs[+at] ?? mine[+at]) !== mine[+at]);
-  return index ? { kind: "differs", what: `the response to entry ${index}` } : { kind: "alike" };
+  if (index) return { kind: "differs", what: `the response to entry ${index}` };
+  return { kind: "alike", hasSameFormat: one.format !== undefined && one.format === other.format };
 }
 
 /**

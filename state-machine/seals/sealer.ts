@@ -62,13 +62,15 @@ export function sealerOf<S>(machine: StateMachine<S, unknown>, digest?: Digest<S
   const { snapshot, restore, initial } = own;
   if (restore === restoreJson && (snapshot === jsonSnapshot || snapshot === defaultSnapshot))
     return { isImmutable, ...byValues(initial, ownState) };
-  const { isVague } = sampleOf(() => snapshotParts(own, initial));
+  const source = `${own.snapshotParts ?? snapshot}`;
+  const sample = atFirstSight(initial, source, () => sampleOf(() => snapshotParts(own, initial)));
+  const format = sample.isVague ? undefined : hashOfText(sample.sum, source);
   return {
     kind: "snapshot",
     isImmutable,
     *print({ state }, meter) {
       const sum = yield* sumOfText(snapshotParts(own, ownState(state)), meter);
-      return { way: "snapshot", sum, ...(isVague && { isVague }) };
+      return { way: "snapshot", sum, format };
     },
   };
 }

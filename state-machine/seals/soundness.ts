@@ -11,6 +11,7 @@ import {
   type Remedies,
   readerAlarm,
   refusalText,
+  replayedTextAlarm,
 } from "./advice.ts";
 import type { Judgement } from "./attendance.ts";
 import type { SealRecord } from "./record.ts";
@@ -85,6 +86,8 @@ export class Soundness {
     const { seal, fault } = this.record;
     if (likeness.kind === "unknown" || seal === undefined) return;
     if (likeness.kind !== "differs") {
+      if (likeness.kind === "alike" && likeness.hasSameFormat && !fault)
+        this.#replayAlarm = replayedTextAlarm(seal.at);
       this.#hasReplayed ||= likeness.kind === "equal";
       return this.clear();
     }
@@ -121,7 +124,7 @@ export class Soundness {
     }
     if (by !== "leader") this.sharedUpTo = seal.at;
     if (likeness.kind === "alike") {
-      if (!own.isVague) this.#doubt ??= { text: otherTextAlarm(seal.at), from };
+      if (likeness.hasSameFormat) this.#doubt ??= { text: otherTextAlarm(seal.at), from };
       return undefined;
     }
     if (this.disputes === from) this.clear();
