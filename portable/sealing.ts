@@ -1,4 +1,5 @@
 /** Carries the notes on seals between servers, and keeps a wrong server from leading. */
+
 import {
   configurationOf,
   isVoter,
@@ -8,6 +9,7 @@ import {
 } from "../kernel/index.ts";
 import type { Note } from "../state-machine/seals/notes.ts";
 import type { Seals } from "../state-machine/seals/seals.ts";
+import { Refused } from "./errors.ts";
 import type { Settings } from "./settings.ts";
 
 export class Sealing<S> {
@@ -51,16 +53,36 @@ export class Sealing<S> {
     )?.id;
   }
 
-  /** Why one of `voters` must not be promoted yet; undefined if all may. */
-  objectionTo(voters: readonly ServerId[], state: State): string | undefined {
-    const { index, configuration } = latestConfiguration(state);
-    for (const id of voters.filter((it) => configuration.learners.includes(it))) {
-      const evidence = this.#seals.evidenceOn(id, index);
-      if (evidence === "differs" || this.#seals.isUnsound(id))
-        return `the state of ${id} differs from the leader's, so one of them runs the wrong code`;
-      if (evidence !== "missing") continue;
+  /**
+   * Resolves once each learner among `voters` has shown the leader's state. Undefined if there is
+   * nothing to wait for. A silent learner is left to the kernel, which refuses it.
+   */
+  comparison(voters: readonly ServerId[], stateOf: () => State): Promise<void> | undefined {
+    const { runtime, timeout, electionTimeout } = this.#settings;
+    const deadline = runtime.now() + timeout;
+    const { index } = latestConfiguration(stateOf());
+    const look = (): Promise<void> | undefined => {
+      const id = this.#awaitedAmong(voters, stateOf(), index);
+      if (id === undefined) return undefined;
+      if (runtime.now() >= deadline)
+        throw new Refused("not-caught-up", `the state of ${id} has yet to be compared`);
+      return new Promise<void>((done) => runtime.after(electionTimeout / 10, done)).then(look);
+    };
+    return look();
+  }
+
+  #awaitedAmong(voters: readonly ServerId[], state: State, upTo: number): ServerId | undefined {
+    const peers = state.role.kind === "leader" ? state.role.peers : [];
+    for (const { id, silentFor } of peers) {
+      if (!voters.includes(id) || isVoter(configurationOf(state), id)) continue;
+      const evidence = this.#seals.evidenceOn(id, upTo);
+      if (evidence === "differs" || this.#seals.isUnsound(id)) {
+        const why = `the state of ${id} differs from the leader's, so one runs the wrong code`;
+        throw new Refused("not-caught-up", why);
+      }
+      if (evidence !== "missing" || silentFor === 2) continue;
       this.#seals.hurryFor(id);
-      return `the state of ${id} has yet to be compared with the leader's`;
+      return id;
     }
     return undefined;
   }

@@ -78,8 +78,8 @@ export async function startServer<S, R>(
       if (![voters, learners].every(Array.isArray) || Object.keys(others).length > 0)
         throw new Refused("malformed", "expected { voters, learners }");
       const members = { voters: [...voters], learners: [...learners] };
-      const objection = loop.sealing?.objectionTo(voters, loop.host.kernel);
-      if (objection) throw new Refused("not-caught-up", objection);
+      const comparison = loop.sealing?.comparison(voters, () => loop.host.kernel);
+      if (comparison) await comparison;
       return loop.request((ticket) => ({ kind: "propose-configuration", ticket, ...members }));
     },
     transfer: async (to) => loop.request((ticket) => ({ kind: "transfer-leadership", ticket, to })),

@@ -57,8 +57,8 @@ export interface ServerOptions<S, R, M = StateMachine<S, R>> {
    */
   readonly checkSnapshots?: boolean | "round-trip";
   /**
-   * The text, whole or in parts, that equal states have in common. Seals then hash that, in place of
-   * the state or its snapshot. `false` makes no seals.
+   * The text, whole or in parts, that equal states have in common. Seals then hash that, in place
+   * of the state or its snapshot. `false` makes no seals.
    */
   readonly digest?: ((state: S) => string | Iterable<string>) | false | undefined;
   /**

@@ -18,6 +18,7 @@ export class Sealing<S, R> {
   readonly #shared: Shared<S, R>;
   #stored: SealRecord | undefined;
   #logged: readonly string[] = [];
+  #hasFailed = false;
 
   constructor(shared: Shared<S, R>, { durable }: Boot<S>, index: LogIndex) {
     const { sealer, rewriteHistory, peerRegistry, timing } = shared.options;
@@ -50,7 +51,10 @@ export class Sealing<S, R> {
 
   logAlarms(): void {
     const { log } = this.#shared;
-    const alarms = this.seals?.alarms ?? [];
+    const { alarms = [], failure } = this.seals ?? {};
+    if (failure !== undefined && !this.#hasFailed)
+      log("error", "digest", `cannot compare its state with other servers: ${failure}`);
+    this.#hasFailed = failure !== undefined;
     for (const alarm of alarms) {
       if (!this.#logged.includes(alarm))
         log("error", "state-differs", `raises an alarm: ${alarm}`, { code: "states-differ" });

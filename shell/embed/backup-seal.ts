@@ -1,4 +1,4 @@
-/** The backup of a stopped server replays its log, and that replay must give its stored seal too. */
+/** The backup of a stopped server replays its log, and that replay must give its stored seal. */
 import type { Durable } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import { findingText } from "../../state-machine/seals/advice.ts";

@@ -234,7 +234,6 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   const replayed = withMachine(dataDir, "it cannot be replayed", () =>
     replay(machine, durable, data, skipThrowing, checkSnapshots !== false, check),
   );
-  if (options.force !== true) assertSealed(dataDir, check);
   const { snapshot, commands, failures } = replayed;
   if (snapshot.lastIndex === 0) fail(dataDir, "its log is empty", "use that of another server");
   if (data === null && commands > 0 && failures.length === commands) {
@@ -253,6 +252,7 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
       mismatch,
       advise("wrong-machine", `${ITS_MACHINE.message}, or \`force: true\` if it is`),
     );
+  if (options.force !== true) assertSealed(dataDir, check);
   const failedCommands = failures.length + replayed.recorded;
   return {
     ...(await save(file, cluster, replayed, () => [text])),

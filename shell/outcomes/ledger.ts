@@ -1,6 +1,7 @@
 /**
- * Ledger records: the log entries by which a leader fixes the outcomes of commands and the machine's
- * version. The state machine never sees them. Each has the form of an identity record that binds nobody.
+ * Ledger records: the log entries by which a leader fixes the outcomes of commands and the
+ * machine's version. The state machine never sees them. Each has the form of an identity record
+ * that binds nobody.
  */
 import type { Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import type { ServerSessions } from "../../state-machine/server-sessions.ts";

@@ -3,8 +3,10 @@
  * databases may differ in: not pages, statistics, the layout of SQL, or how a version of SQLite
  * prints a number.
  */
+
 import { createHash, type Hash } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
+import { rounded } from "../../state-machine/seals/hashes.ts";
 import type { RangeDigest } from "../../state-machine/stored-machine.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type Cell, countOf, endOf, quoted, rowsAfter, textOfCell } from "./sqlite-rows.ts";
@@ -45,7 +47,7 @@ interface Cursor {
   readonly before?: number;
 }
 
-export const DIGEST_SCHEME = "sqlite 2";
+export const DIGEST_SCHEME = "sqlite 3";
 
 /** The tokens of `sql`, without comments, and with names in one spelling. */
 function wordsOf(sql: string): readonly string[] {
@@ -61,7 +63,8 @@ function hashRow(hash: Hash, cells: readonly Cell[]): number {
       hash.update(cell);
       bytes += cell.length;
     }
-    text += `${ArrayBuffer.isView(cell) ? cell.length : textOfCell(cell)},`;
+    const value = typeof cell === "number" ? rounded(cell) : cell;
+    text += `${ArrayBuffer.isView(value) ? value.length : textOfCell(value)},`;
   }
   hash.update(`${text}\n`);
   return bytes;

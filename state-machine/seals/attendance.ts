@@ -19,7 +19,7 @@ export class Attendance {
   own: Own = WAITING;
   /** When `own` was made. */
   answeredAt = 0;
-  /** A server that lags behind first finishes a call that has a verdict, or it would never do so. */
+  /** A slow server first finishes a call that has a verdict, or it would never do so. */
   #later: Call | undefined;
   #isJudged = false;
   #isMaking = false;

@@ -26,8 +26,12 @@ export function hashOfAtom(value: unknown): number {
 }
 
 /** A fraction counts with seven digits, because releases of Node differ in the last bit of `**`. */
+export function rounded(value: number): number {
+  return Number.isSafeInteger(value) ? value : Math.fround(value);
+}
+
 function hashOfNumber(value: number): number {
-  const number = Number.isSafeInteger(value) ? value : Math.fround(value);
+  const number = rounded(value);
   if ((number | 0) === number) return mix(3, number | 0);
   if (Number.isNaN(number)) return 4;
   float.setFloat64(0, number);

@@ -83,7 +83,7 @@ export class Rounds {
       it.delete(peer);
   }
 
-  /** Skips the next rest, because a promotion waits. It does so only once for each run of `peer`. */
+  /** Skips the next rest, because a promotion waits. It does so once for each run of `peer`. */
   hurryFor(peer: ServerId): void {
     this.#isHurried ||= !this.#hurriedFor.has(peer);
     this.#hurriedFor.add(peer);

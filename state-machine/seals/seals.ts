@@ -28,7 +28,7 @@ export interface SealsOptions<S> extends Clocks {
   readonly index: LogIndex;
   readonly electionTimeout: number;
   readonly remedies: Remedies;
-  /** Called for each seal that was made. */
+  /** Called after each attempt at a seal. */
   readonly onMade?: () => void;
 }
 
@@ -40,6 +40,8 @@ export class Seals<S> {
   rebuild: ReplayCheck<S> | undefined;
   /** The host must take a snapshot now, even if this server refuses, and then reset this. */
   needsSnapshot = false;
+  /** What the last attempt at a seal has thrown. */
+  failure: string | undefined;
   /** Counts the changes of this server's notes, so that the host can send them at once. */
   news = 0;
   readonly #options: SealsOptions<S>;
@@ -60,7 +62,6 @@ export class Seals<S> {
   #expected: Seal | undefined;
   #isPrintingForCall = false;
   #reader: Finding | undefined;
-  #failure: string | undefined;
   #hasPeers = true;
   /** A state on disk is not replayed, so a lone server has nothing to compare it with. */
   #isUseless = false;
@@ -92,12 +93,12 @@ export class Seals<S> {
 
   /** A quorum has had this state after that entry. Infinite if that cannot be known. */
   get sharedUpTo(): LogIndex {
-    return this.#failure !== undefined || this.#isUseless ? Infinity : this.#soundness.sharedUpTo;
+    return this.failure !== undefined || this.#isUseless ? Infinity : this.#soundness.sharedUpTo;
   }
 
   /** Why a wrong state would not be refused; undefined if it would. */
   get whyOff(): string | undefined {
-    if (this.#failure !== undefined) return `hashing the state throws: ${this.#failure}`;
+    if (this.failure !== undefined) return "hashing the state throws";
     return this.#soundness.isOld && !this.#isUseless ? IS_OLD : undefined;
   }
 
@@ -289,7 +290,7 @@ export class Seals<S> {
     const { now, electionTimeout } = this.#options;
     const { awaitsVerdict, answeredAt } = this.#attendance;
     if (this.#expected !== undefined) return this.#changedAt <= this.#base;
-    return !(awaitsVerdict && this.#hasPeers && now() - answeredAt < electionTimeout);
+    return !(awaitsVerdict && this.#sealing.size > 0 && now() - answeredAt < electionTimeout);
   }
 
   /** Returns false if no print is needed. */
@@ -344,7 +345,8 @@ export class Seals<S> {
     const responses = sealer.kind === "snapshot" ? this.#responses.byIndex : undefined;
     this.#isPrintingForCall = false;
     this.#printer.begin(withFieldsOf(this.record.seal, held), from, (result: Printed) => {
-      this.#failure = "error" in result ? reasonOf(result.error) : undefined;
+      onMade?.();
+      this.failure = "error" in result ? reasonOf(result.error) : undefined;
       const isWatched = sealer.kind === "values" && changedAt === this.#changedAt;
       if ("error" in result) {
         this.#watch.changed();
@@ -353,7 +355,6 @@ export class Seals<S> {
           result.error instanceof RangeFailure ? result.error.next : undefined,
         );
       }
-      onMade?.();
       if (isWatched && this.#showsReader(result.print, at)) return done(undefined);
       if (isWatched) this.#watch.checked(result.print, began, intent);
       done(sealOf(at, result.print, responses));

@@ -1,6 +1,6 @@
 /**
  * Notices that a reader has changed the state. Between two commands, the print of a state must stay
- * the same. Only the values of the default snapshot are watched: a class may sort or cache in a read.
+ * the same. Only a state with the default snapshot is watched: a class may cache in a read.
  */
 import type { Printer } from "./printer.ts";
 import type { Print } from "./seal.ts";

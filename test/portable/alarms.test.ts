@@ -61,7 +61,7 @@ it("failed snapshots become rarer as the log grows", async () => {
   const snapshot = vi.fn((count: number) => (count === 0 ? "0" : (null as never)));
   const counting = (count: number) => ({ state: count + 1, response: null });
   const machine = { initial: 0, apply: counting, snapshot, restore: Number };
-  const cluster = new Cluster(machine, { checkSnapshots: false });
+  const cluster = new Cluster(machine, { checkSnapshots: false, digest: String });
   const server = await cluster.found(["a"]);
   for (let count = 0; count < 24; count++) await cluster.wait(server.propose("x".repeat(540_000)));
   // Without the growing pause, every second command would cause an attempt.

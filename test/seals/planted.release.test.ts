@@ -1,9 +1,9 @@
-/** One follower of three applies a wrong command, and must stop serving. */
+/** One follower of three applies a wrong command, which must not go unnoticed. */
 import { describe, expect, it } from "vitest";
 import { PROGRAMS } from "./corpus/index.ts";
-import type { Program } from "./corpus/program.ts";
+import type { Loose, Program } from "./corpus/program.ts";
 import { buildOf, partsOf, runsOnPortable } from "./lives/build.ts";
-import { isFound, PLACE } from "./lives/planted.ts";
+import { outcomeOf, PLACE } from "./lives/planted.ts";
 import { SingleCopy } from "./lives/single-copy.ts";
 import { inMemory, portable } from "./lives/sites.ts";
 
@@ -36,27 +36,27 @@ describe.each([
 ])("$kind servers find the wrong command", ({ kind, site, programs }) => {
   async function trial(isWanted: (program: Program) => boolean) {
     const wanted = programs.filter(([, program]) => isWanted(program));
-    const misses = [];
+    const names = { stopped: [], alarmed: [], missed: [] } as Record<string, string[]>;
     for (const [name, program] of wanted) {
-      const found = await isFound(program, site).catch((cause) => {
+      const outcome = await outcomeOf(program, site).catch((cause) => {
         throw new Error(`${name}: ${cause.message}`, { cause });
       });
-      if (!found) misses.push(name);
+      names[outcome]!.push(name);
     }
-    const found = wanted.length - misses.length;
-    const report = `${kind}: found ${found} of ${wanted.length}, missed [${misses.join(", ")}]`;
+    const counts = Object.entries(names).map(([outcome, all]) => `${all.length} ${outcome}`);
     // Vitest shows what goes through `console` only if the test fails.
-    process.stdout.write(`${report}\n`);
-    return { share: found / wanted.length, report };
+    process.stdout.write(`${kind}: ${counts.join(", ")} [${names["missed"]}]\n`);
+    return { ...names, count: wanted.length } as Loose;
   }
 
-  it("in every program with the default snapshot, a digest or SQLite", async () => {
-    const { share, report } = await trial(isTransparent);
-    expect(share, report).toBe(1);
+  it("and stop at it in every program with the default snapshot, a digest or SQLite", async () => {
+    expect(await trial(isTransparent)).toMatchObject({ alarmed: [], missed: [] });
   });
 
-  it("in two thirds of the other programs", async () => {
-    const { share, report } = await trial((program) => !isTransparent(program));
-    expect(share, report).toBeGreaterThanOrEqual(2 / 3);
+  // If no response shows the difference, the server cannot tell it from a cache in the snapshot.
+  it("in two thirds of the other programs, and stop at it if a response shows it", async () => {
+    const { stopped, missed, count } = await trial((program) => !isTransparent(program));
+    expect(missed.length).toBeLessThanOrEqual(count / 3);
+    expect(stopped).toEqual(expect.arrayContaining(["inventory", "account"]));
   });
 });

@@ -20,6 +20,8 @@ export async function releaseIn(root: string): Promise<Release> {
 export interface Build {
   readonly program: Program;
   readonly release: Release;
+  /** Further options of its servers. */
+  readonly options?: object;
 }
 
 export const buildOf = (program: Program, release = THIS_TREE): Build => ({ program, release });

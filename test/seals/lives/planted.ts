@@ -29,8 +29,10 @@ function planted(program: Program, plant: Plant): Program {
   return { ...program, machine: (library) => wrap(machine!(library)) };
 }
 
-/** Whether that follower stops serving within 15 s. Rejects if another server suffers. */
-export function isFound(program: Program, site: SiteMaker): Promise<boolean> {
+export type Outcome = "stopped" | "alarmed" | "missed";
+
+/** What that follower does within 15 s. Rejects if another server suffers. */
+export function outcomeOf(program: Program, site: SiteMaker): Promise<Outcome> {
   return inCluster({ site, size: 3 }, async (cluster) => {
     const plants = new Map<string, Plant>();
     const right = buildOf(program);
@@ -54,11 +56,8 @@ export function isFound(program: Program, site: SiteMaker): Promise<boolean> {
     }
     if (plants.get(victim)!.index === undefined) throw new Error("the fault was never planted");
     await cluster.check(cluster.site.founders.filter((id) => id !== victim));
-    if (isRefusing) return true;
-    const read = cluster.members.get(victim)!.server.read();
-    return read.then(
-      () => false,
-      () => true,
-    );
+    if (isRefusing) return "stopped";
+    const { alarms = [] } = cluster.members.get(victim)!.server.status();
+    return alarms.join().includes("differs from the leader's") ? "alarmed" : "missed";
   });
 }

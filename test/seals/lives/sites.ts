@@ -25,8 +25,9 @@ export interface Site {
 
 export type SiteMaker = (founders: readonly string[], folder: string) => Site;
 
-function digestOf({ program: { digest, maxSessions } }: Build) {
-  return digest && { digest: (state: Loose) => digest(maxSessions ? state.machine : state) };
+function optionsOf({ program: { digest, maxSessions }, options }: Build) {
+  const own = digest && { digest: (state: Loose) => digest(maxSessions ? state.machine : state) };
+  return { ...own, ...options };
 }
 
 /** Full servers of this tree, with their logs and their network in memory. */
@@ -41,7 +42,11 @@ export const inMemory: SiteMaker = (founders, folder) => {
     addressOf: (id) => id,
     async start(id, build) {
       const made = machineOf(build, join(folder, `${id}.sqlite`), false);
-      Object.assign(options, { stateMachine: made.machine, digest: undefined }, digestOf(build));
+      Object.assign(
+        options,
+        { stateMachine: made.machine, digest: undefined, rewriteHistory: undefined },
+        optionsOf(build),
+      );
       const server = await cluster.start(id, { join: !founders.includes(id) });
       async function end(how: string) {
         if (how === "stop") await server.stop();
@@ -79,7 +84,7 @@ export function onDisk(founders: readonly string[], folder: string, name = "disk
       const { made, options } = prepare(id, build);
       const first = !started.has(id) && (founders.includes(id) ? { create: true } : { join: true });
       started.add(id);
-      const all: Loose = { ...options, timing, logger, ...first, ...digestOf(build) };
+      const all: Loose = { ...options, timing, logger, ...first, ...optionsOf(build) };
       const server = await build.release.shell.startServer(all);
       return { ...made, server, end: (how) => (how === "stop" ? server.stop() : server.crash()) };
     },
@@ -108,7 +113,7 @@ export const portable: SiteMaker = (founders) => {
       onAlarm() {},
     };
     const { startServer } = build.release.portable;
-    const server = await startServer({ ...options, ...digestOf(build) }).catch((error) => {
+    const server = await startServer({ ...options, ...optionsOf(build) }).catch((error) => {
       // The portable server of 0.10.0 has no `digest`.
       if (!error.message.startsWith("digest: there is no such option")) throw error;
       return startServer(options);

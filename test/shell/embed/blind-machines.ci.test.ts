@@ -115,14 +115,14 @@ async function round(cluster: FullCluster, id: string, plain: PlainRun) {
   return index;
 }
 
-/** The different digests that the three servers send each other for a checkpoint after `index`. */
-async function digestsAfter(index: number) {
+/** The different seals that the three servers have for one entry after `index`. */
+async function sealsAfter(index: number) {
   const reported = vi.spyOn(Monitor.prototype, "reported");
   onTestFinished(() => reported.mockRestore());
   const complete = () => {
-    const sent = reported.mock.calls.flatMap(([, peer, report]) => {
-      const { scheme, digests = [] } = report?.checkpoints ?? {};
-      return digests.map(([at, digest]) => ({ peer, at, text: `${scheme} ${digest}` }));
+    const sent = reported.mock.calls.flatMap(([, peer, { seals }]) => {
+      const seal = seals?.answer?.seal ?? seals?.call?.verdict?.seal;
+      return seal ? { peer, at: seal.at, text: JSON.stringify([seal.sum, seal.fields]) } : [];
     });
     return [...Map.groupBy(sent, (it) => it.at)].find(
       ([at, all]) => at > index && new Set(all.map((it) => it.peer)).size === THREE.length,
@@ -160,7 +160,7 @@ describe("on the full server", () => {
     const index = await round(old, "c", plain);
     if (!REFUSED[name]) {
       expect(old.at("c").status().snapshotIndex).toBeGreaterThan(2 * COMMANDS_PER_ROUND);
-      expect((await digestsAfter(index)).size).toBe(1);
+      expect((await sealsAfter(index)).size).toBe(1);
     }
     await takeSnapshots(old, errors);
     await round(old, "a", plain);
@@ -193,7 +193,7 @@ describe("on the full server", () => {
     await stateAt(cluster.at("a"));
     const { appliedIndex } = cluster.at("a").status();
     await session.propose(command);
-    expect((await digestsAfter(appliedIndex)).size).toBe(2);
+    expect((await sealsAfter(appliedIndex)).size).toBe(2);
     await until(() => errors.some((it) => it.includes("differs from that of c")));
   });
 });

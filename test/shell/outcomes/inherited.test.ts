@@ -94,10 +94,9 @@ describe.each([1, 20])("in slices of %i entries, new code", (slice) => {
     expect(lead(log, "old", slice)).toMatchObject({ halt: null, state: "first;last;" });
   });
 
-  it("takes the digest of a checkpoint between open commands", () => {
-    const { released } = lead(logOf([PROMPT, "mended", CHECKPOINT, "last"]), "new", slice);
-    const marked = released.filter(({ step }) => step.mark);
-    expect(marked.map(({ step }) => step.at.state)).toEqual(["mended;"]);
+  it("passes a stored checkpoint between open commands", () => {
+    const log = logOf([PROMPT, "mended", CHECKPOINT, "last"]);
+    expect(lead(log, "new", slice)).toMatchObject({ halt: null, state: "mended;last;" });
   });
 });
 

@@ -33,10 +33,7 @@ function keepingItsLog<S, R>(server: PromiseServer<S, R>, disk: ReturnType<typeo
   return { ...server, crash };
 }
 
-/**
- * n1 leads. The others campaign only if they are told to, however slow the machine is. So they
- * also rest long between digests, unless `timing` is given.
- */
+/** n1 leads. The others campaign only if they are told to, however slow the machine is. */
 export async function cluster<S, R>(
   machines: readonly StateMachine<S, R>[],
   common: Partial<ServerOptions<S, R>> = {},

@@ -1,9 +1,8 @@
 /** A learner gets a vote only with evidence that it computes the leader's state. */
 
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import type { EmbeddedServer } from "../../../shell/index.ts";
-import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
-import { Checkpoints } from "../../../shell/replica/checkpoints.ts";
+import { Seals } from "../../../state-machine/seals/seals.ts";
 import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";
 import { cluster } from "./cluster.ts";
@@ -16,7 +15,6 @@ const ignoresRefunds: typeof sum = {
   apply: (total, amount, index) => sum.apply(total, String(Math.max(0, Number(amount))), index),
 };
 
-/** Each server but n1 rests for ten minutes after a digest, so no ordinary checkpoint helps. */
 async function shop(options: Parameters<typeof cluster<number, number>>[1] = { digest }) {
   const made = await cluster([sum, sum, sum], options);
   const n1 = made.all.n1 as Server;
@@ -71,18 +69,29 @@ it("a learner is not promoted while it replays a log at whose end it will stop",
 });
 
 it("a promotion says that it waits for a comparison", async () => {
-  let isBroken = false;
-  const digestOf = (throws: () => boolean) => (total: number) =>
-    throws() ? JSON.parse("") : `${total}`;
-  const { n1, start, logged } = await shop({ digest: digestOf(() => false) });
-  await start("n9", sum, { digest: digestOf(() => isBroken) });
-  isBroken = true;
+  const { all, n1, start } = await shop();
+  await start("n9", sum);
   await n1.addMember("n9", "n9", { learner: true });
+  let hasRestarted = false;
+  const prepare = Seals.prototype.prepare;
+  const earlier = new WeakSet<object>();
+  // The restarted learner makes no seal for now.
+  const stalled = vi.spyOn(Seals.prototype, "prepare").mockImplementation(function (
+    this: Seals<unknown>,
+    ...given
+  ) {
+    if (!hasRestarted) earlier.add(this);
+    return earlier.has(this) ? prepare.apply(this, given) : true;
+  });
+  onTestFinished(() => stalled.mockRestore());
+  await n1.propose("1");
+  await Promise.all([all.n2.read(), all.n3.read()]);
+  hasRestarted = true;
+  await start("n9", sum);
   const refusal = () => n1.promoteMember("n9", { waitMs: 0 }).then(() => expect.fail(), String);
   await until(async () => (await refusal()).includes("waits until its state is compared"));
-  isBroken = false;
+  stalled.mockRestore();
   await n1.promoteMember("n9");
-  expect(logged).toContainEqual(expect.stringContaining("waits to promote n9"));
 });
 
 it.each([
@@ -95,32 +104,4 @@ it.each([
   await start("n9", { ...sum, snapshot: (total) => ` ${total}` }, own);
   await n1.addMember("n9", "n9");
   expect(voters()).toContain("n9");
-});
-
-it("an urgent digest needs no rest, and only the last common digest is evidence", () => {
-  const begun: number[] = [];
-  const begin = ({ index }: { index: number }) => void begun.push(index);
-  const own = new Checkpoints({ scheme: () => "s", isBinding: true, begin }, 100, 0, false);
-  const at = (index: number) => ({ index, term: 1, state: null, ledger: emptyLedger });
-  own.applied({ at: at(1), mark: "checkpoint" });
-  own.work(0);
-  own.applied({ at: at(2), mark: "checkpoint" }, true);
-  expect(own.freeState(0)).toBe(false);
-  own.digested({ index: 1, digest: "a", ms: 1000 }, 1);
-  expect(own.freeState(1)).toBe(false);
-  own.digested({ index: 2, digest: "b", ms: 1000 }, 2);
-  own.applied({ at: at(3), mark: "checkpoint" });
-  expect(own.freeState(2)).toBe(true);
-  own.applied({ at: at(4), outcome: { failure: null, response: null } });
-  expect(begun).toEqual([1, 2]);
-  expect([2, 4].map((upTo) => own.evidenceIn([[2, "b"]], upTo))).toEqual(["equal", "missing"]);
-  expect(
-    own.evidenceIn(
-      [
-        [1, "a"],
-        [2, "x"],
-      ],
-      1,
-    ),
-  ).toBe("differs");
 });

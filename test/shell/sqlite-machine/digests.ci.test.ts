@@ -40,6 +40,7 @@ it.each([
   ["the order of their tables", `${TABLE} CREATE TABLE u (a)`, `CREATE TABLE u (a); ${TABLE}`],
   ["the segments of a text index", TEXTS, `${TEXTS} INSERT INTO f (f) VALUES ('optimize')`],
   ["their owner", TABLE, `${TABLE} CREATE TABLE quorate_machine AS SELECT 'n2'`],
+  ["the last bit of a fraction", holding("0.1 + 0.2"), holding("0.3")],
   ["nothing, with functions of the program", OWN, OWN],
 ])("databases are equal that differ in %s", (_, one, other) => {
   expect(passOver(one)).toEqual(passOver(other));
@@ -52,7 +53,7 @@ it.each([
   ["user_version", TABLE, `${TABLE} PRAGMA user_version = 1`],
   ["a repeated row", ROWS, `${ROWS} INSERT INTO t VALUES (3, 4)`],
   ["an indexed text", TEXTS, TEXTS.replace("'y'", "'z'")],
-  ["the last bit of a number", holding("0.1 + 0.2"), holding("0.3")],
+  ["the sixth digit of a fraction", holding("0.300001"), holding("0.3")],
   ["a large integer", holding("9007199254740993"), holding("9007199254740992")],
   ["the type of a number", holding("1"), holding("1.0")],
   ["the type of a text", holding("'a'"), holding("x'61'")],
