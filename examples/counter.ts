@@ -39,7 +39,7 @@ console.log("the leader dies while a command is on its way");
 console.log("count", await onItsWay);
 console.log("count", await count(5));
 
-console.log(`the other two servers read ${(await cluster.read()).machine}`);
+console.log(`the other two servers read ${await cluster.read((it) => it.machine)}`);
 await cluster.stop();
 
 /* It prints:

@@ -94,7 +94,9 @@ const signal = AbortSignal.timeout(60_000);
 await Promise.all(cluster.servers.map((server) => server.ready({ signal })));
 
 for (const [at, index] of indexes.entries()) {
-  const told = cluster.servers.map((server) => show(balancesAt(server.stale().events, index)));
+  const told = cluster.servers.map((server) =>
+    server.stale((it) => show(balancesAt(it.events, index))),
+  );
   console.log(`after transfer ${at + 1}, every server says:`, [...new Set(told)].join(" or "));
 }
 await cluster.stop();

@@ -95,7 +95,7 @@ print("bob", (await acquire("bob")) ?? 0);
 print("alice", token ?? 0); // alice does not know that she lost it
 
 await cluster.startAll();
-console.log("queue:", ...((await cluster.read()).byName["printer"] ?? unused).queue);
+console.log("queue:", ...(await cluster.read((it) => (it.byName["printer"] ?? unused).queue)));
 await cluster.stop();
 
 /* It prints:

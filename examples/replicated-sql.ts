@@ -70,8 +70,8 @@ const back = await start(ids[follower] as string);
 servers[follower] = back;
 await ready(back);
 
-const db = await back.read();
-console.log(JSON.stringify(db.prepare("SELECT * FROM accounts").all()));
+const accounts = await back.read((db) => db.prepare("SELECT * FROM accounts").all());
+console.log(JSON.stringify(accounts));
 
 await Promise.all(servers.map((server) => server.crash()));
 rmSync(folder, { recursive: true });

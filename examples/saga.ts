@@ -4,10 +4,10 @@
  */
 
 import {
+  type EmbeddedServer,
   LocalCluster,
   NotLeader,
   OutcomeUnknown,
-  type PromiseServer,
   Refused,
   Stopped,
 } from "quorate/shell";
@@ -75,10 +75,10 @@ const cluster = new LocalCluster({ ids: ["n1", "n2", "n3"], stateMachine: sagaMa
 const fatal = new Set(["book paris hotel", "cancel rome hotel"]);
 
 /** Every server runs this, but only the leader finds something to do. */
-async function coordinate(server: PromiseServer<Sagas, Saga>): Promise<void> {
+async function coordinate(server: EmbeddedServer<Sagas, Saga>): Promise<void> {
   while (cluster.servers.includes(server)) {
     try {
-      const sagas = server.status().role === "leader" ? await server.read() : {};
+      const sagas = server.status().role === "leader" ? await server.read((it) => it) : {};
       for (const [trip, saga] of Object.entries(sagas)) {
         const next = nextOf(saga);
         if (typeof next === "string") continue;
@@ -104,7 +104,7 @@ async function travel(trip: string): Promise<void> {
   await cluster.startAll();
   const ended = cluster.servers.map(coordinate);
   await cluster.propose(JSON.stringify({ kind: "begin", trip }), { repeatable: true });
-  const next = async () => nextOf((await cluster.read())[trip] as Saga);
+  const next = () => cluster.read((sagas) => nextOf(sagas[trip] as Saga));
   let end = await next();
   for (; typeof end !== "string"; end = await next()) await pause();
   console.log(`${trip}: ${end}`);

@@ -2,11 +2,11 @@
 
 import type { AppliedEntry } from "../host/index.ts";
 import type { Entry } from "../kernel/index.ts";
+import { copyOfData } from "../state-machine/data-copy.ts";
 import { adviceOnSnapshots } from "../state-machine/default-snapshot.ts";
 import { SnapshotCheck } from "../state-machine/snapshot-check.ts";
 import { SnapshotTrials } from "../state-machine/snapshot-trials.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
-import { isObject, isOfPlainData } from "../state-machine/state-parts.ts";
 import { versionOf } from "../state-machine/version.ts";
 import { convertedFrom } from "../state-machine/wrapped-initial.ts";
 import { explained, KEEPS_LOG, messageOf } from "./errors.ts";
@@ -167,13 +167,7 @@ export class Replica<S, R> {
    * the state, which the next command could change in place.
    */
   copy<V>(value: V): V {
-    if (this.#machine.isImmutable === true || !isObject(value)) return value;
-    try {
-      return copyOf(value);
-    } catch {
-      // A getter has thrown, or a proxy is revoked. The command has happened all the same.
-      return value;
-    }
+    return this.#machine.isImmutable === true ? value : copyOfData(value);
   }
 }
 
@@ -202,38 +196,4 @@ function trialsOf<S, R>(
       return () => runtime.now() - began;
     },
   });
-}
-
-/**
- * A deep copy that shares functions and instances of the program's classes with the original.
- * `structuredClone` would refuse the functions, and strip the instances of their classes.
- */
-function copyOf<V>(value: V): V {
-  const copies = new Map<object, object>();
-  const begin = (part: unknown): unknown => {
-    if (!isObject(part)) return part;
-    const copy = copies.get(part) ?? shallowCopyOf(part);
-    if (copy !== part && !ArrayBuffer.isView(copy)) copies.set(part, copy);
-    return copy;
-  };
-  const root = begin(value);
-  for (const [part, copy] of copies) {
-    if (copy instanceof Map)
-      for (const [key, item] of part as typeof copy) copy.set(begin(key), begin(item));
-    else if (copy instanceof Set) for (const item of part as typeof copy) copy.add(begin(item));
-    else for (const [name, item] of Object.entries(copy)) Reflect.set(copy, name, begin(item));
-  }
-  return root as V;
-}
-
-/** Copies one level of `part`. A Map or a Set comes back empty, and `copyOf` fills it. */
-function shallowCopyOf(part: object): object {
-  const prototype = Object.getPrototypeOf(part);
-  if (prototype === Map.prototype || prototype === Set.prototype)
-    return new prototype.constructor();
-  if (Array.isArray(part)) return part.slice();
-  if (isOfPlainData(prototype)) return { __proto__: prototype, ...part };
-  if ([Date, ArrayBuffer, DataView].includes(prototype.constructor)) return structuredClone(part);
-  // The `slice` of a Buffer would share its bytes.
-  return ArrayBuffer.isView(part) ? Uint8Array.prototype.slice.call(part) : part;
 }

@@ -1,8 +1,10 @@
 /** Starts a server from its store, and turns the calls of a program into inputs of its loop. */
 
 import { baseIndex, configurationOf, lastIndex } from "../kernel/index.ts";
+import { causeOf } from "../state-machine/command-schema.ts";
 import { withDefaultSnapshot } from "../state-machine/default-snapshot.ts";
 import type { StateMachine, TextMachineOptions } from "../state-machine/state-machine.ts";
+import { acceptorOf } from "../state-machine/text-commands.ts";
 import { messageOf, OutcomeUnknown, Refused, Stopped } from "./errors.ts";
 import { Loop } from "./loop.ts";
 import { Replica } from "./replica.ts";
@@ -29,7 +31,7 @@ import type { RunningServer, ServerOptions, Status } from "./types.ts";
  * const server = await startServer({ id: "a", cluster: "sum", create, machine, store, send() {} });
  * await server.ready();
  * await server.propose("5");
- * console.log(await server.read()); // 5
+ * console.log(await server.read((sum) => sum)); // 5
  * await server.stop();
  * ```
  */
@@ -48,6 +50,7 @@ export async function startServer<S, R>(
   // Writing them again makes them durable before the server acts on them.
   await log.rewrite(durable, image);
 
+  const accept = acceptorOf(machine);
   const loop = new Loop(settings, replica, log, durable, image);
   const stale = <V>(part?: (state: S) => V): V =>
     replica.copy(part ? part(replica.state) : replica.state) as V;
@@ -56,7 +59,14 @@ export async function startServer<S, R>(
     failed: loop.failed,
     stale,
     receive: (text) => loop.receive(text),
-    async propose(command) {
+    async propose(given) {
+      let command = given;
+      try {
+        if (accept && typeof given === "string") command = accept(given);
+      } catch (error) {
+        const cause = await causeOf(error);
+        throw Object.assign(new Refused("malformed", messageOf(cause)), { cause });
+      }
       const fault = faultOf(machine, command);
       if (fault !== null) throw new Refused("malformed", fault);
       return loop.request((ticket) => ({ kind: "propose", proposals: [{ ticket, command }] }));

@@ -3,19 +3,13 @@
  */
 
 import { type BytesMachine, bytesMachine, decodeBytes } from "./bytes-machine.ts";
+import { assertSchema, type CommandSchema, encoded } from "./command-schema.ts";
 import { withDefaultSnapshot } from "./default-snapshot.ts";
 import { isOfEffect3 } from "./effect-3.ts";
 import type { Json } from "./json.ts";
 import type { StateMachine } from "./state-machine.ts";
 import { isStoredMachine } from "./stored-machine.ts";
-import {
-  assertSchema,
-  type CommandSchema,
-  encoded,
-  type TypedMachine,
-  type TypedMachineOptions,
-  typedMachine,
-} from "./typed-machine.ts";
+import { type TypedMachine, type TypedMachineOptions, typedMachine } from "./typed-machine.ts";
 
 /** Converts between the commands of a program and their texts in the log. */
 export interface CommandCodec {
@@ -50,20 +44,16 @@ export function isEncoding(machine: unknown): machine is object {
 export function textMachineOf<S, R>(given: object): TextMachine<S, R> {
   if (!("command" in given))
     return { machine: withDefaultSnapshot(given as StateMachine<S, R>), codec: null };
-  const isBytes = given.command === "bytes";
-  if (!isBytes && isStoredMachine(given)) {
-    assertSchema(given.command);
-    const schema = given.command as CommandSchema<unknown, Json>;
-    const codec: CommandCodec = {
-      isBytes,
-      encode: (it) => encoded(schema, it),
-      decode: JSON.parse,
-    };
-    return { machine: given as object as StateMachine<S, R>, codec };
+  if (given.command === "bytes") {
+    const machine = overText(given as BytesMachine<S, R>);
+    const encode = machine.encode as CommandCodec["encode"];
+    return { machine, codec: { isBytes: true, encode, decode: decodeBytes } };
   }
-  const machine = isBytes
-    ? overText(given as BytesMachine<S, R>)
+  assertSchema(given.command);
+  const schema = given.command as CommandSchema<unknown, Json>;
+  const machine = isStoredMachine(given)
+    ? (given as object as StateMachine<S, R>)
     : typedMachine(given as TypedMachineOptions<S, R, unknown, Json>);
-  const encode = machine.encode as CommandCodec["encode"];
-  return { machine, codec: { isBytes, encode, decode: isBytes ? decodeBytes : JSON.parse } };
+  const encode = (command: unknown): string => encoded(schema, command);
+  return { machine, codec: { isBytes: false, encode, decode: JSON.parse } };
 }

@@ -3,8 +3,9 @@
  * these needs no overloads, so TypeScript reports a mistake where it is.
  */
 import type { StoredBytesMachine } from "./bytes-machine.ts";
+import type { CommandSchema } from "./command-schema.ts";
 import type { StoredMachine } from "./stored-machine.ts";
-import type { CommandSchema, TypedMachineOptions } from "./typed-machine.ts";
+import type { TypedMachineOptions } from "./typed-machine.ts";
 
 /** A schema, "bytes", or undefined. A machine of text commands may also have any other value. */
 export type CommandForm = object | string | number | boolean | null | undefined;

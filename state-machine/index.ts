@@ -9,6 +9,7 @@ export {
   bytesMachine,
   type StoredBytesMachine,
 } from "./bytes-machine.ts";
+export type { CommandSchema, SchemaIssue, SchemaResult } from "./command-schema.ts";
 export { continuedAbove } from "./continued-above.ts";
 export * from "./determinism.ts";
 export type { Json, JsonLike, JsonPart } from "./json.ts";
@@ -28,9 +29,6 @@ export * from "./state-machine.ts";
 export type { OpenedMachine, RangeDigest, RangeDigests, StoredMachine } from "./stored-machine.ts";
 export { type SessionStore, type StoredSessions, storedSessions } from "./stored-sessions.ts";
 export {
-  type CommandSchema,
-  type SchemaIssue,
-  type SchemaResult,
   type StoredTypedMachine,
   type TypedMachine,
   type TypedMachineOptions,

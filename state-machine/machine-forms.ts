@@ -1,9 +1,10 @@
 /** The types of all forms of a machine: in memory or stored; with texts, values or bytes. */
 import type { BytesMachine, BytesMachineOptions, StoredBytesMachine } from "./bytes-machine.ts";
+import type { CommandSchema } from "./command-schema.ts";
 import type { Json, JsonLike } from "./json.ts";
 import type { StateMachine, TextMachineOptions, WithoutSnapshots } from "./state-machine.ts";
 import type { StoredMachine } from "./stored-machine.ts";
-import type { CommandSchema, StoredTypedMachine, TypedMachineOptions } from "./typed-machine.ts";
+import type { StoredTypedMachine, TypedMachineOptions } from "./typed-machine.ts";
 
 /** Any machine that `startServer` takes. Reads give an `S`. */
 export type AnyMachine<S, R, I, O> =

@@ -8,12 +8,16 @@
  * Each session is [client, sequence number, response]. The least recently used one comes first.
  * After the restore of a backup, `"skipped":N` follows `opened`.
  * A session whose response was not stored is [client, sequence number]. With such a session,
- * `"format":2` follows the list.
+ * `"format":2` follows the list. A session whose command has failed is
+ * [client, sequence number, null, message], and makes that `"format":3`.
  */
+
 import { adviceOnSnapshots, withDefaultSnapshot } from "./default-snapshot.ts";
 import type { Json } from "./json.ts";
+import { isFailure, keptFailure } from "./session-failures.ts";
 import {
   emptySessionTable,
+  type Session,
   type SessionTable,
   sessionOf,
   sessionsByUse,
@@ -68,16 +72,26 @@ export function* sessionsParts(
   const restored = skipped === undefined ? "" : `"skipped":${skipped},`;
   yield `{"maxSessions":${maxSessions},"opened":${opened},${restored}"sessions":[`;
   let separator = "";
-  let format = "";
-  for (const { client, sequence, response } of sessionsByUse(table)) {
-    if (response === undefined) format = '"format":2,';
-    const session = response === undefined ? [client, sequence] : [client, sequence, response];
-    yield separator + JSON.stringify(session);
+  let format = 1;
+  for (const session of sessionsByUse(table)) {
+    format = Math.max(format, formatOf(session));
+    yield separator + JSON.stringify(rowOf(session));
     separator = ",";
   }
-  yield `],${format}"machine":"`;
+  yield `],${format === 1 ? "" : `"format":${format},`}"machine":"`;
   yield* escaped(machineParts);
   yield '"}';
+}
+
+/** The first format that can hold `session`. */
+export function formatOf({ response }: Session): number {
+  if (isFailure(response)) return 3;
+  return response === undefined ? 2 : 1;
+}
+
+function rowOf({ client, sequence, response }: Session): readonly unknown[] {
+  if (isFailure(response)) return [client, sequence, null, response[1]];
+  return response === undefined ? [client, sequence] : [client, sequence, response];
 }
 
 /** The text of all `parts`, escaped as in a JSON string, without the quotes. */
@@ -112,7 +126,8 @@ export function readSessions<S>(
   const skipped = "skipped" in fields ? countIn(fields["skipped"], "skipped") : undefined;
   const numbers = { opened, ...(skipped !== undefined && { skipped }) };
   const { format = 1 } = fields;
-  if (format !== 1 && format !== 2) fail(`format: ${JSON.stringify(format)} needs a later release`);
+  if (![1, 2, 3].includes(format as number))
+    fail(`format: ${JSON.stringify(format)} needs a later release`);
   const table = readTable(fields["sessions"], opened, skipped ?? 0, maxSessions);
   const machineText = fields["machine"];
   if (typeof machineText !== "string") return fail("machine: expected a text");
@@ -159,7 +174,7 @@ function readTable(
   return value.reduce((table: SessionTable, item: unknown, i) => {
     const place = `sessions[${i}]`;
     // Only a command that has run can lack its response.
-    if (!Array.isArray(item) || item.length > 3 || item.length < (item[1] === 0 ? 3 : 2)) {
+    if (!Array.isArray(item) || item.length > 4 || item.length < (item[1] === 0 ? 3 : 2)) {
       return fail(`${place}: expected client, sequence number and response`);
     }
     const client = countIn(item[0], `${place}[0]`);
@@ -167,7 +182,9 @@ function readTable(
       fail(`${place}[0]: session ${client} was never opened`);
     if (sessionOf(table, client) !== undefined) fail(`${place}[0]: session ${client} came before`);
     const sequence = countIn(item[1], `${place}[1]`);
-    const response = item[2] as Json | undefined;
+    const hasFailed = item.length === 4;
+    if (hasFailed && typeof item[3] !== "string") fail(`${place}[3]: expected a message`);
+    const response = hasFailed ? keptFailure(item[3]) : (item[2] as Json | undefined);
     if (sequence === 0 && response !== null) fail(`${place}[2]: a response to no command`);
     return useSession(table, { client, sequence, response });
   }, emptySessionTable);

@@ -5,16 +5,18 @@
  *
  * Every operation costs O(log n) with n sessions.
  */
+
 import type { Json } from "./json.ts";
 import { type NumberMap, valueAt, withoutKey, withValue } from "./number-map.ts";
+import type { KeptFailure } from "./session-failures.ts";
 
 /** One client's session: its latest command and the response to it. */
 export interface Session {
   readonly client: number;
   /** The number of the latest command. 0 before the first one. */
   readonly sequence: number;
-  /** The response to that command. Null before the first one. Undefined if it was not stored. */
-  readonly response: Json | undefined;
+  /** Its response or its failure. Null before the first command. Undefined if it was not stored. */
+  readonly response: Json | KeptFailure | undefined;
 }
 
 /** A session with its neighbours in the order of use. 0: no neighbour. */

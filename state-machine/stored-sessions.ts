@@ -1,8 +1,11 @@
 /** The client sessions of `withSessions`, for a machine that keeps its state on disk. */
+
 import type { LogIndex } from "../kernel/types.ts";
 import { continuedAbove } from "./continued-above.ts";
 import type { JsonLike } from "./json.ts";
 import { parseSessionCommand } from "./session-command.ts";
+import { isFailure, keptFailure } from "./session-failures.ts";
+import { formatOf } from "./session-snapshot.ts";
 import { emptySessionTable, type Session, sessionOf, useSession } from "./session-table.ts";
 import { type SessionOptions, type SessionResponse, withSessions } from "./sessions.ts";
 
@@ -26,15 +29,21 @@ interface Counters {
 }
 
 const COUNTERS = 0;
-/** Precedes the JSON of a session whose response was not stored. */
-const FORMAT_2 = "quorate-session/2 ";
+/** Precedes the JSON of a session that has no response (format 2), or has a failure (format 3). */
+const LATER_FORMAT = /^quorate-session\/[23] /;
 
-function textOf({ client, sequence, response }: Session): string {
-  return (response === undefined ? FORMAT_2 : "") + JSON.stringify({ client, sequence, response });
+function textOf(session: Session): string {
+  const { client, sequence, response } = session;
+  const format = formatOf(session);
+  const outcome = isFailure(response) ? { failure: response[1] } : { response };
+  const json = JSON.stringify({ client, sequence, ...outcome });
+  return format === 1 ? json : `quorate-session/${format} ${json}`;
 }
 
 function sessionIn(text: string): Session {
-  return JSON.parse(text.startsWith(FORMAT_2) ? text.slice(FORMAT_2.length) : text) as Session;
+  const stored: Session & { failure?: string } = JSON.parse(text.replace(LATER_FORMAT, ""));
+  const { failure } = stored;
+  return failure === undefined ? stored : { ...stored, response: keptFailure(failure) };
 }
 
 /** Sessions around `apply`, which give it each command once. Throws as `withSessions` does. */

@@ -1,35 +1,18 @@
 /**
- * State machines whose commands are values instead of text. A schema checks each command before it
- * is proposed. The log holds what the schema makes of it, as JSON. The schema never runs again, so
- * after it has changed, `apply` still gets old commands in their old shape.
+ * State machines whose commands are values instead of text. The server that is given a command runs
+ * a schema on it. The log holds what the schema makes of it, as JSON. The schema never runs again,
+ * so after it has changed, `apply` still gets old commands in their old shape.
  */
+
 import type { LogIndex } from "../kernel/types.ts";
-import { isOfEffect3 } from "./effect-3.ts";
-import { type JsonLike, plainText } from "./json.ts";
+import { assertSchema, type CommandSchema } from "./command-schema.ts";
+import type { JsonLike } from "./json.ts";
 import { defaultSnapshot, jsonSnapshot, restoreJson } from "./json-snapshot.ts";
 import { inheritSource } from "./source.ts";
 import type { Applied, StateMachine } from "./state-machine.ts";
 import type { StoredMachine } from "./stored-machine.ts";
+import { markedText, SCHEMA } from "./text-commands.ts";
 import { convertedFrom } from "./wrapped-initial.ts";
-
-/** A schema of Zod, Valibot, ArkType, Effect and others: see standardschema.dev. */
-export interface CommandSchema<I, O> {
-  readonly "~standard": {
-    readonly version: 1;
-    readonly vendor: string;
-    readonly validate: (value: unknown) => SchemaResult<O> | Promise<SchemaResult<O>>;
-    readonly types?: { readonly input: I; readonly output: O } | undefined;
-  };
-}
-
-export type SchemaResult<O> =
-  | { readonly value: O; readonly issues?: undefined }
-  | { readonly issues: readonly SchemaIssue[] };
-
-export interface SchemaIssue {
-  readonly message: string;
-  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
-}
 
 /** What to make a typed machine from. */
 export interface TypedMachineOptions<S, R, I, O> {
@@ -96,7 +79,8 @@ export function typedMachine<S, R, I, O extends JsonLike<O>>(
   const machine: TypedMachine<S, R, I> = {
     ...rest,
     initial,
-    encode: (command) => encoded(schema, command),
+    ...{ [SCHEMA]: schema },
+    encode: (command) => markedText(schema, command),
     apply: (state, text, index, version) =>
       apply.call(options, state, JSON.parse(text) as O, index, version),
     ...(check && { check: (text: string) => checked(text, (it: O) => check.call(options, it)) }),
@@ -110,15 +94,6 @@ export function typedMachine<S, R, I, O extends JsonLike<O>>(
   return inheritSource(machine, options);
 }
 
-export function assertSchema(schema: unknown): void {
-  if ("~standard" in Object(schema)) return;
-  throw new TypeError(
-    isOfEffect3(schema)
-      ? "command: it is a schema of Effect 3. Give Schema.standardSchemaV1(schema)"
-      : 'command: expected "bytes" or a Standard Schema, such as Schema.toStandardSchemaV1(schema)',
-  );
-}
-
 export function checked<O>(text: string, check: (command: O) => string | null): string | null {
   let command: O;
   try {
@@ -127,26 +102,4 @@ export function checked<O>(text: string, check: (command: O) => string | null): 
     return `the command is not JSON: ${(error as Error).message}`;
   }
   return check(command);
-}
-
-const ONLY_JSON =
-  "The log stores a command as JSON, which has no Date, bigint, Map or class. " +
-  "Send a number, a text or a list, such as `date.getTime()`, and convert it in `apply`";
-
-export function encoded<I, O>(schema: CommandSchema<I, O>, command: unknown): string {
-  const result = schema["~standard"].validate(command);
-  if (result instanceof Promise) throw new TypeError("the schema of commands answers too late");
-  if (result.issues !== undefined) {
-    throw new TypeError(`the command: ${result.issues.map(issueText).join("; ")}`);
-  }
-  try {
-    return plainText(result.value, "undefined-fields");
-  } catch (error) {
-    throw error instanceof TypeError ? new TypeError(`${error.message}. ${ONLY_JSON}`) : error;
-  }
-}
-
-function issueText({ message, path = [] }: SchemaIssue): string {
-  const names = path.map((it) => String(typeof it === "object" ? it.key : it));
-  return names.length === 0 ? message : `${names.join(".")}: ${message}`;
 }

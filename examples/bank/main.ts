@@ -13,7 +13,7 @@ server.failed.then((reason) => reason.code && Promise.reject(reason)); // exits 
 
 async function serve([verb, a = "", b = "", c = ""]: string[]): Promise<unknown> {
   if (verb === "deposit") return session.propose({ account: a, cents: Number(b) });
-  if (verb === "balances") return server.ready(withinAMinute()).then(() => server.read());
+  if (verb === "balances") return server.ready(withinAMinute()).then(() => server.read((it) => it));
   if (verb === "leader") return server.status().leaderId;
   if (verb === "add") return server.addMember(a, b);
   if (verb === "replace") return server.replaceMember(a, b, c);

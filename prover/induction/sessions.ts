@@ -3,10 +3,9 @@ import type * as Server from "../../spec/statement/server-sessions.ts";
 import type * as Client from "../../spec/statement/sessions.ts";
 import type { SessionCommand } from "../../state-machine/session-command.ts";
 import type { Sessions } from "../../state-machine/session-snapshot.ts";
-import type { SessionResponse } from "../../state-machine/sessions.ts";
 import type { Applied } from "../../state-machine/state-machine.ts";
 import { modelsOfData } from "../lemmas/session-models.ts";
-import { add, ite, ONE, or, TRUE, ZERO } from "../smt/terms.ts";
+import { add, and, app, FALSE, ite, ONE, or, type Term, TRUE, ZERO } from "../smt/terms.ts";
 import { areIdentical, opaqueFamily } from "../symbolic/identities.ts";
 import {
   anyVariant,
@@ -21,7 +20,16 @@ import {
   text,
   variants,
 } from "../symbolic/shapes.ts";
-import { type Callable, casesOf, rec, type Value } from "../symbolic/values.ts";
+import {
+  type Callable,
+  casesOf,
+  mapCases,
+  merge,
+  Opaque,
+  rec,
+  refuse,
+  type Value,
+} from "../symbolic/values.ts";
 import { call, type Kind } from "./kinds.ts";
 import { PRIMITIVES, type Reasoning } from "./reasoning.ts";
 import { SessionTables } from "./session-table.ts";
@@ -84,9 +92,10 @@ const latest = record<NonNullable<Client.World["latest"]>>({
     }),
   ),
   answer: anyVariant(
-    variants<SessionResponse<unknown>>({
+    variants<Client.Answer>({
       opened: { client: integer },
       answered: { response: kept },
+      failed: { response: kept },
       refused: { reason: text, detail: text },
     }),
   ),
@@ -103,6 +112,42 @@ function countCalls(reasoning: Reasoning): Callable {
     const value = call(work, counted);
     return rec({ value, calls });
   });
+}
+
+/** `state-machine/session-failures.ts`, and the primitive that catches what `failAgain` throws. */
+function modelsOfFailures(reasoning: Reasoning): Record<string, Callable> {
+  let reported: Value;
+  let onThrow = (_failure: Value): Value => refuse("a failure that nothing catches");
+  return {
+    isFailure: (kept) =>
+      mapCases(kept, (it) =>
+        it instanceof Opaque
+          ? and(app("isKept", "Bool", [it.number]), app("isFailure", "Bool", [it.number]))
+          : FALSE,
+      ),
+    failureOfNewCommand: () => reported,
+    withReportedFailure: reasoning.tactic((failure, work) => {
+      reported = failure;
+      const result = call(work);
+      reported = undefined;
+      return result;
+    }),
+    failAgain: reasoning.tactic((failure) => onThrow(failure)),
+    // On the paths that have thrown, the first throw decides, whatever the code returns after it.
+    unlessItFails: reasoning.tactic((work, instead) => {
+      const thrown: [Term, Value][] = [];
+      const outer = onThrow;
+      onThrow = (failure) => {
+        const { path } = reasoning.run;
+        const result = call(instead, failure);
+        thrown.push([path, result]);
+        return result;
+      };
+      const returned = call(work);
+      onThrow = outer;
+      return thrown.reduceRight((rest, [path, result]) => merge(path, result, rest), returned);
+    }),
+  };
 }
 
 /** Less than the real `isSame`, which also holds of copies. The statement never negates it. */
@@ -124,10 +169,12 @@ function aroundSessions(reasoning: Reasoning): Surroundings {
     IntOrUndefined: orUndefined(integer),
   };
   for (const [kind, shape] of Object.entries(shapes)) reasoning.kinds.addShape(kind, shape);
+  const { unlessItFails, ...failures } = modelsOfFailures(reasoning);
   const models = {
+    "state-machine/session-failures.ts": failures,
     ...modelsOfData(reasoning.run),
     [TABLE]: tables.functions,
-    [PRIMITIVES]: { countCalls: countCalls(reasoning), isSame },
+    [PRIMITIVES]: { countCalls: countCalls(reasoning), isSame, unlessItFails },
     "spec/proof/sessions/tactics.ts": { oldestIsOpen: tables.oldestIsOpen },
     // The statement calls nothing that these add. The cases of the contract check their arguments.
     "state-machine/session-snapshot.ts": { sessionSnapshots: () => rec({}) },
@@ -154,12 +201,13 @@ export const SESSIONS_STATEMENT: Statement = {
     setup: SETUP,
     sessions: "Sessions",
     runs: ["Int Int", "Int"],
-    outcome: ["Int Int", { response: "Response", isStorable: "Bool" }],
+    outcome: ["Int Int", { response: "Response", isStorable: "Bool", hasFailed: "Bool" }],
     latest: "Latest",
   } satisfies Record<keyof Client.World, Kind>,
   first: { name: "firstWorld", takes: { setup: SETUP } },
   events: {
     apply: "Name Int IntOrUndefined Result",
+    fail: "Name Int IntOrUndefined Result Response",
     restore: "Int IntOrUndefined InnerState",
     expire: "Int",
   } satisfies Record<keyof typeof Client.EVENTS, string>,

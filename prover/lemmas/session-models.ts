@@ -104,6 +104,12 @@ export function aroundSessions(run: Execution): Surroundings {
       file === maker.file && name === maker.name ? watched(declared) : declared,
     models: {
       ...modelsOfData(run),
+      // The tables of these cases hold no failures. `spec/statement/sessions.ts` covers those.
+      "state-machine/session-failures.ts": {
+        isFailure: () => FALSE,
+        failureOfNewCommand: () => undefined,
+        failAgain: () => refuse("a failure that no session has stored"),
+      },
       "state-machine/session-snapshot.ts": {
         sessionSnapshots(machine, maxSessions) {
           demandOwn(machine);

@@ -79,7 +79,11 @@ function staleOf({ server }: ApiContext): Answer<ClusterState<KeyValueState>> {
 function stateFor(context: ApiContext, request: ApiRequest): Answer<ClusterState<KeyValueState>> {
   const consistency = request.query.get("consistency") ?? "linearizable";
   if (consistency === "linearizable" || (consistency === "lease" && context.leases))
-    return readAcrossLeaderChange(context.server, patienceOf(context, request));
+    return readAcrossLeaderChange(
+      context.server,
+      patienceOf(context, request),
+      context.server.read,
+    );
   if (consistency === "stale") return staleOf(context);
   if (consistency !== "lease") {
     return malformed("consistency: expected linearizable, lease or stale");

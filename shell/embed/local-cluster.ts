@@ -15,7 +15,7 @@ import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../interfaces/serve
 import type { ServerOptions } from "../runtime/make-server.ts";
 import { memoryStorage } from "../storage/memory.ts";
 import { LocalNetwork } from "./local-network.ts";
-import type { EmbeddedServer, PromiseServer } from "./promise-server.ts";
+import type { CallOptions, EmbeddedServer, PromiseServer } from "./promise-server.ts";
 import { startWithMachine } from "./start-server.ts";
 import { timerClock } from "./timer-clock.ts";
 
@@ -57,7 +57,7 @@ type Machines<M> = M | ((id: ServerId) => M);
  * await cluster.startAll();
  * await cluster.propose("5");
  * await cluster.crash((await cluster.leader()).status().id);
- * console.log(await cluster.read()); // 5
+ * console.log(await cluster.read((sum) => sum)); // 5
  * await cluster.stop();
  * ```
  */
@@ -121,8 +121,13 @@ export class LocalCluster<S, R, K extends CommandForm = undefined> {
   }
 
   /** Waits for a leader, and returns the one of the highest term. Rejects if no server runs. */
-  async leader(): Promise<ServerOf<S, R, K>> {
+  leader(): Promise<ServerOf<S, R, K>> {
+    return this.nextLeader();
+  }
+
+  private async nextLeader(signal?: AbortSignal): Promise<ServerOf<S, R, K>> {
     for (;;) {
+      signal?.throwIfAborted();
       const leading = [...this.running.values()]
         .filter((server) => server.status().role === "leader")
         .toSorted((a, b) => b.status().term - a.status().term)[0];
@@ -141,18 +146,22 @@ export class LocalCluster<S, R, K extends CommandForm = undefined> {
     return this.withLeader((leader) => leader.propose(command), repeatable);
   }
 
-  /** The machine's state, with every command that was answered before. Retries like `propose`. */
-  read(): Promise<S> {
-    return this.withLeader((leader) => leader.read());
+  /** The leader's `read`, with every command that was answered before. Retries like `propose`. */
+  read<V>(part: (state: S) => V, options?: CallOptions): Promise<V>;
+  read(): Promise<S>;
+  async read(part?: (state: S) => unknown, options?: CallOptions): Promise<unknown> {
+    if (typeof part !== "function") return this.withLeader((leader) => leader.read());
+    return this.withLeader((leader) => leader.read(part, options), false, options?.signal);
   }
 
   private async withLeader<T>(
     ask: (leader: ServerOf<S, R, K>) => Promise<T>,
     repeatable = false,
+    signal?: AbortSignal,
   ): Promise<T> {
     for (;;) {
       try {
-        return await ask(await this.leader());
+        return await ask(await this.nextLeader(signal));
       } catch (error) {
         if (!isRetriable(error) && !(repeatable && error instanceof OutcomeUnknown)) throw error;
         await sleep(POLL_INTERVAL);

@@ -98,6 +98,15 @@ export interface PromiseSession<R, C = string> {
 export interface EmbeddedServer<S, R, C = string, A = C extends string ? string : unknown>
   extends Omit<PromiseServer<S, R, C, A>, "setPeers">,
     Membership<Promise<void>, MemberOptions & CallOptions> {
+  /**
+   * Calls `part` with a state that includes every command that was answered before this call
+   * (§6.4), and gives a copy of its result. Without `part`, it gives the state itself, which you
+   * must not change, and which later commands may change.
+   */
+  readonly read: (<V>(part: (state: S) => V, options?: CallOptions) => Promise<V>) &
+    Abortable<[], S>;
+  /** Like `read`, but at once and from this server's own state, which may be old. */
+  readonly stale: (<V>(part: (state: S) => V) => V) & (() => S);
   /** For exactly-once commands. It costs nothing, and needs no closing. */
   readonly session: () => PromiseSession<R, C>;
   /**
@@ -131,8 +140,7 @@ export function withPromises<S, R, A>(
     ready: (call?: CallOptions) => runQuery(ready(server, logger), call),
     propose: proposer(server.propose),
     session: () => ({ propose: inSession }),
-    read: (call?: CallOptions) => runQuery(server.read, call),
-    stale: () => Effect.runSync(server.stale),
+    ...readsOf(server),
     subscribe: (options) => iterableOf(server.inner.subscribe(options), decode),
     changeMembers: (members: MembersWanted, call?: CallOptions) =>
       runChange(server.changeMembers(members), call),
@@ -147,6 +155,19 @@ export function withPromises<S, R, A>(
     crash,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+type Reads<S> = Pick<EmbeddedServer<S, unknown>, "read" | "stale">;
+
+function readsOf<S, R>(server: RunningServer<S, R>): Reads<S> {
+  type Part = (state: S) => unknown;
+  const read = (first?: Part | CallOptions, call?: CallOptions): Promise<unknown> =>
+    typeof first === "function"
+      ? runQuery(server.readWith(first), call)
+      : runQuery(server.read, first);
+  const stale = (part?: Part): unknown =>
+    Effect.runSync(typeof part === "function" ? server.staleWith(part) : server.stale);
+  return { read, stale } as Reads<S>;
 }
 
 function membershipOf(own: Membership): Membership<Promise<void>, MemberOptions & CallOptions> {

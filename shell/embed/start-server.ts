@@ -21,7 +21,6 @@ import type {
   TextMachineOptions,
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
-import { messageOf } from "../interfaces/error-message.ts";
 import { Storage, type Transport } from "../interfaces/handles.ts";
 import type { RunningServer, Server } from "../interfaces/server.ts";
 import { Refused } from "../interfaces/server.ts";
@@ -32,6 +31,7 @@ import {
   type WithStoredMachine,
   withProperties,
 } from "../runtime/make-server.ts";
+import { schemaRefusal } from "../runtime/schema-gate.ts";
 import {
   checkSimple,
   generalOptions,
@@ -92,7 +92,7 @@ export async function startServer<R, V = null>(
  * const server = await startServer({ id: "n1", cluster: "shop", members, dataDir: "n1", machine });
  * await server.ready();
  * await server.propose("5"); // resolves once a majority has the command on disk
- * console.log(await server.read()); // 5
+ * console.log(await server.read((sum) => sum)); // 5
  * await server.stop();
  * ```
  */
@@ -162,7 +162,7 @@ async function startEncoding<S, R>(
       try {
         return propose(encode(command), call);
       } catch (error) {
-        return refuse("malformed", messageOf(error));
+        return schemaRefusal(error, server.status().leaderId).then((it) => Promise.reject(it));
       }
     };
   const session = { propose: encoding(server.session().propose) };
@@ -175,10 +175,10 @@ function isLayer(
   return Layer.isLayer(storage);
 }
 
-/** `decode` makes the commands that subscribers get of the texts in the log. */
+/** A caller that encodes commands passes `decode`, which makes those that subscribers get. */
 async function start<S, R, A = string>(
   options: StartOptions<S, R>,
-  decode: (text: string) => A = (text) => text as A,
+  decode?: (text: string) => A,
 ): Promise<EmbeddedServer<S, R, string, A>> {
   const scope = Scope.makeUnsafe();
   const leadership = new Leadership(options);
@@ -198,7 +198,8 @@ async function start<S, R, A = string>(
   );
   const started = Effect.gen(function* () {
     const context = yield* Layer.build(services);
-    const run = makeEmbeddedServer(withProperties(options, { onLeader: leadership.onLeader }));
+    const { onLeader } = leadership;
+    const run = makeEmbeddedServer(withProperties(options, { onLeader }), decode !== undefined);
     return { server: yield* Effect.provide(run, context), context };
   });
   try {
@@ -207,7 +208,8 @@ async function start<S, R, A = string>(
       leadership.finish,
       Effect.provide(stepDown(server, options), context),
     );
-    const promises = withPromises(server, leave, close, decode, options.logger);
+    const commandOf = decode ?? ((text: string): A => text as A);
+    const promises = withPromises(server, leave, close, commandOf, options.logger);
     internals.set(promises.read, server.inner);
     server.inner.onDemoted(() => leadership.end());
     return { ...promises, whileLeader: (work) => leadership.add(work, promises.ready) };

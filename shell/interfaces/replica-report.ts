@@ -11,6 +11,8 @@ export interface ReplicaReport {
   readonly health: "sound" | "diverged" | "stopped";
   /** The version that its machine declares. */
   readonly version: number;
+  /** The latest format of ledger records that it can read. Release 0.10.0 does not say. */
+  readonly ledgerFormat?: number;
   /** It makes a snapshot that may block its event loop. */
   readonly mayPause?: boolean;
   /** Absent if it takes no digests. */

@@ -205,6 +205,14 @@ export interface Server<S, R> {
   readonly failed: Effect.Effect<Stopped>;
 }
 
+/** Reads that give a copy of what `part` returns. If `part` throws, that is a defect. */
+export interface PartialReads<S> {
+  /** Calls `part` with the state that `read` would give, before any later command changes it. */
+  readonly readWith: <V>(part: (state: S) => V) => Effect.Effect<V, RequestError>;
+  /** Calls `part` with the state that `stale` would give. */
+  readonly staleWith: <V>(part: (state: S) => V) => Effect.Effect<V>;
+}
+
 /** The addresses of servers, `host:port` each. */
 export type Peers = ReadonlyMap<ServerId, string> | Readonly<Record<ServerId, string>>;
 
@@ -268,7 +276,7 @@ export interface Session<R> {
 }
 
 /** What `makeServer` and `serverLayer` give. A mock of `Server` needs none of these members. */
-export interface RunningServer<S, R> extends Server<S, R>, Membership {
+export interface RunningServer<S, R> extends Server<S, R>, PartialReads<S>, Membership {
   /** For exactly-once commands. It costs nothing, and needs no closing. */
   readonly session: () => Session<R>;
   /** The status and the counters, also the transport's, in the text format of Prometheus. */

@@ -11,7 +11,7 @@ import { MachineFailed } from "../interfaces/server.ts";
 import type { ErrorCode } from "../participation/codes.ts";
 import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf, type Range } from "./ledger.ts";
 import { afterCommand, headerOf, isSkipped, type Skipped, withoutHeader } from "./sessions.ts";
-import { isExhaustion, isLocal, isStrictRefusal } from "./shared-failure.ts";
+import { isExhaustion, isLocal, isRepeatedFailure, isStrictRefusal } from "./shared-failure.ts";
 import { takeInitial } from "./state-copies.ts";
 
 /** The machine's state after the entry (`index`, `term`). */
@@ -48,6 +48,8 @@ export interface Step<S, R> {
   readonly isExhausted?: boolean;
   /** The command has failed with a `StrictRefusal`. */
   readonly isStrict?: boolean;
+  /** The command has failed, and uses up its number: see `used-numbers.ts`. */
+  readonly usesNumber?: boolean;
   readonly halt?: Halt;
 }
 
@@ -136,6 +138,7 @@ export function applyCommand<S, R>(
     silenceIfPromise(response);
     return { at: { index, term, state, ledger }, outcome: { failure: null, response } };
   } catch (error) {
+    if (isRepeatedFailure(error)) return failedStep(at, command, error.message);
     const message = `the state machine threw at entry ${index}: ${messageOf(error)}`;
     if (isLocal(error)) throw new Error(message, { cause: error });
     if (isStrictRefusal(error)) return { ...failedStep(at, command, message), isStrict: true };

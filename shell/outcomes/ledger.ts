@@ -12,6 +12,8 @@ const FORMAT = 1;
 const STRICT_FORMAT = 2;
 /** The format of the record `sessions`. */
 const SESSIONS_FORMAT = 3;
+/** The format of a verdict that uses up the number of a failed command. It is the latest one. */
+export const NUMBERS_FORMAT = 4;
 /** The version of the fields `judge` and `verdict`. A record without them may lack it. */
 const REVISION = 2;
 
@@ -32,6 +34,8 @@ export interface Judge {
   readonly hasSessions?: boolean | undefined;
   /** Those sessions accept any response: see `ResponseRule`. */
   readonly anyResponse?: boolean | undefined;
+  /** All members can read a failure with `usesNumber`. */
+  readonly usesUpNumbers?: boolean | undefined;
 }
 
 /** How a command has failed. */
@@ -41,6 +45,8 @@ export interface Failure {
   readonly isExhausted: boolean;
   /** The command has failed with a `StrictRefusal`. */
   readonly isStrict?: boolean | undefined;
+  /** It is a command of `withSessions`, and uses up its number: see `used-numbers.ts`. */
+  readonly usesNumber?: boolean | undefined;
 }
 
 /** A leader has applied the entries `upTo` an index, so no later leader decides any of them. */
@@ -147,9 +153,17 @@ export function judgeIn(ledger: Ledger, term: Term): Judge | undefined {
   return ledger.term === term ? ledger.judge : undefined;
 }
 
+/** The judge of the last opening, if `entries` follow `ledger`. */
+export function lastJudge(ledger: Ledger, entries: readonly Entry[]): Judge | undefined {
+  const isOpening = (it: unknown): it is Opening => Object(it).kind === "opening";
+  return (entries.map(ledgerRecordOf).findLast(isOpening) ?? ledger).judge;
+}
+
 function formatOf(record: LedgerRecord): number {
   if (record.kind === "sessions") return SESSIONS_FORMAT;
-  return record.kind === "checkpoint" && record.verdict?.failure?.isStrict ? STRICT_FORMAT : FORMAT;
+  const failure = record.kind === "checkpoint" ? record.verdict?.failure : undefined;
+  if (failure?.usesNumber) return NUMBERS_FORMAT;
+  return failure?.isStrict ? STRICT_FORMAT : FORMAT;
 }
 
 export function ledgerCommand(clusterId: string, record: LedgerRecord): string {

@@ -3,9 +3,11 @@
  * passes each entry to `committed` as soon as it is committed, runs the entries in order with
  * `mayTry` and `try`, and reveals only the results that `release` returns.
  */
+
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import { withResponseRule } from "../../state-machine/json.ts";
+import { countOfNewCommands } from "../../state-machine/session-failures.ts";
 import type { Notice } from "../interfaces/replica-report.ts";
 import type { ErrorCode } from "../participation/codes.ts";
 import {
@@ -49,6 +51,7 @@ import {
   sessionHalt,
 } from "./session-check.ts";
 import { withStrictness } from "./strictness.ts";
+import { withUsedNumber } from "./used-numbers.ts";
 import { forgetBefore, type RecordedFailure, rangeOf, readEntry, readNotice } from "./verdicts.ts";
 
 /**
@@ -186,9 +189,14 @@ export class Replica<S, R> {
     const judge = judgeIn(before.ledger, entry.term);
     const rule = responseRuleUnder(judge, standing);
     const apply = (): Step<S, R> => withResponseRule(rule, () => this.#apply(before, entry));
-    const step = isKnownFailure
+    const newCommands = countOfNewCommands();
+    let step = isKnownFailure
       ? this.#repeatFailure(before, entry)
       : withStrictness(strictnessUnder(judge, standing), apply);
+    if (step.outcome?.failure) {
+      const isNew = judge?.usesUpNumbers === true && countOfNewCommands() > newCommands;
+      step = this.#usingNumber(step, standing, isNew);
+    }
     if (step.isExhausted && !isFirstJudge && this.needsMargin(entry)) {
       state.reruns.wholeStack = [...state.reruns.wholeStack, entry.index];
       if (this.settings.kind === "in-place") this.#undo();
@@ -268,10 +276,11 @@ export class Replica<S, R> {
     const isInherited = held[0]?.entry.term !== leadership.term || undefined;
     // A verdict covers the successes before its entry, but only one failure.
     return open.flatMap(({ step }, position) => {
-      const { outcome, isExhausted = false, isStrict } = step;
+      const { outcome, isExhausted = false, isStrict, usesNumber } = step;
       const verdict = { after, upTo: step.at.index, isInherited };
       if (!outcome?.failure) return position === open.length - 1 ? verdict : [];
-      return { ...verdict, failure: { message: outcome.failure.message, isExhausted, isStrict } };
+      const { message } = outcome.failure;
+      return { ...verdict, failure: { message, isExhausted, isStrict, usesNumber } };
     });
   }
 
@@ -355,6 +364,20 @@ export class Replica<S, R> {
     return step;
   }
 
+  /**
+   * A failed `step` after its session has used up its number, if the verdict says so. A judge does
+   * that for a command that `isNew` to its session, and at once, because a retry may come next. But
+   * a disk could not take it back, and so waits for the verdict.
+   */
+  #usingNumber(step: Step<S, R>, standing: Standing | null, isNew: boolean): Step<S, R> {
+    const { verdicts, needsRebuild } = this.state;
+    const isRecorded = standing === "failed" && verdicts.failures[step.at.index]?.usesNumber;
+    const isJudged = standing === "open" && isNew;
+    if (needsRebuild || !(isRecorded || isJudged)) return step;
+    if (isJudged && this.settings.kind === "stored") return { ...step, usesNumber: true };
+    return withUsedNumber(this.#machine, step);
+  }
+
   #repeatFailure(before: Restored<S>, entry: Entry): Step<S, R> {
     const { state } = this;
     // The log has this command as a failure, so its session has not skipped it.
@@ -386,9 +409,15 @@ export class Replica<S, R> {
   #passFailure(tried: Tried<S, R>, command: string): Tried<S, R> | null {
     const { entry, step, isKnownFailure } = tried;
     const { failures } = this.state.verdicts;
-    const { message, isExhausted } = failures[entry.index] as RecordedFailure;
+    const { message, isExhausted, usesNumber } = failures[entry.index] as RecordedFailure;
     const isUnrepeatable = !isKnownFailure && (isExhausted || step.isExhausted);
     if (isUnrepeatable && this.settings.kind === "in-place") return this.#undo();
+    if (!isKnownFailure && (usesNumber || step.usesNumber)) {
+      // The entry is tried again, unless the session has stored just what the verdict says.
+      if (this.settings.kind === "stored" && step.outcome?.failure) return this.#dropHeld();
+      const isSame = usesNumber && step.usesNumber && step.outcome?.failure?.message === message;
+      if (!isSame) return this.#undo();
+    }
     delete failures[entry.index];
     if (step.outcome?.failure?.message === message) return this.#pass(tried);
     return this.#pass({ ...tried, step: failedStep(step.at, command, message) });
@@ -410,8 +439,12 @@ export class Replica<S, R> {
   #undo(): null {
     const { kind } = this.settings;
     if (kind === "stored") return this.#contradict(this.state.at.index + 1);
-    this.state.held = [];
     this.state.needsRebuild = kind === "in-place";
+    return this.#dropHeld();
+  }
+
+  #dropHeld(): null {
+    this.state.held = [];
     return null;
   }
 

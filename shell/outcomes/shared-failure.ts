@@ -4,6 +4,7 @@
  * servers, and each of them again when it replays its log after a restart.
  */
 
+import { RepeatedFailure } from "../../state-machine/session-failures.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { StrictRefusal } from "./strictness.ts";
 
@@ -69,6 +70,10 @@ export function isExhaustion(error: unknown): boolean {
 
 export function isStrictRefusal(error: unknown): boolean {
   return findCause(error, (it) => it instanceof StrictRefusal) !== null;
+}
+
+export function isRepeatedFailure(error: unknown): error is RepeatedFailure {
+  return findCause(error, (it) => it === error && it instanceof RepeatedFailure) !== null;
 }
 
 function findCause(error: unknown, matches: (cause: Error) => boolean): Error | null {

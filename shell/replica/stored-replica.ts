@@ -115,7 +115,9 @@ export class StoredReplica<V, R> {
       );
     }
     // A database that was written without the rules of `strictness.ts` may have a refused command.
-    if (entries.map(verdictOf).some((it) => it?.upTo === index && it.failure?.isStrict)) {
+    // A command that has used up its number has stored its index, although it has failed.
+    const failure = entries.map(verdictOf).find((it) => it?.upTo === index && it.failure)?.failure;
+    if (failure?.isStrict && !failure.usesNumber) {
       const what = `entry ${index} has succeeded here, but a later leader has recorded its failure`;
       throw new CodedError("revoked-success", `${what}: its SQL is refused; replace this server`);
     }

@@ -80,7 +80,12 @@ export function forwardingProposals<S, R>(
     else asLeader(call);
     return call;
   });
-  return { ...server, propose, read: readAcrossLeaderChange(server, handoverMs) };
+  return {
+    ...server,
+    propose,
+    read: readAcrossLeaderChange(server, handoverMs, server.read),
+    readWith: (part) => readAcrossLeaderChange(server, handoverMs, server.readWith(part)),
+  };
 }
 
 function responseIn<R>(reply: Reply<R>): Effect.Effect<R, RequestError> {

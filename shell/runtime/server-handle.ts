@@ -19,6 +19,7 @@ import {
   type Status,
 } from "../interfaces/server.ts";
 import type { Timing } from "../interfaces/timers.ts";
+import { copyOfResponse } from "../outcomes/response-copy.ts";
 import { idsOf, nameOf, withNames } from "../participation/names.ts";
 import type { Runtime } from "./runtime.ts";
 
@@ -49,18 +50,19 @@ export function serverOf<S, R>(
   endings: Pick<Internals, "drain" | "dismissPeers">,
 ): InnerServer<S, R> {
   const { enqueue, ask } = requestsTo(driver, inbox);
+  // `use` runs inside the driver's answer. By the time a fiber went on, commands may have run.
+  const readBy = <A>(use: (state: S) => A): Effect.Effect<A, RequestError> =>
+    ask((answer) => ({
+      kind: "read",
+      answer: (outcome) => answer(Effect.runSyncExit(Effect.map(outcome, use))),
+    }));
   const inner: Internals<S, R> = {
     stored,
     route: Effect.sync(() => driver.route),
     whyNot: (activity) => driver.permissions.whyNot(activity),
     subscribe: (options) => subscriptions.open(options),
     onDemoted: (listener) => driver.onDemoted(listener),
-    whileRead: (use) =>
-      ask((answer) => {
-        const used = (outcome: Effect.Effect<S, RequestError>): void =>
-          answer(Effect.runSyncExit(Effect.map(outcome, () => use((it) => driver.pin(it)))));
-        return { kind: "read", answer: used };
-      }),
+    whileRead: (use) => readBy(() => use((it) => driver.pin(it))),
     checksRoundTrip: driver.checksRoundTrip,
     snapshotFailed: (error) => driver.snapshotFailed(error),
     ...endings,
@@ -76,6 +78,8 @@ export function serverOf<S, R>(
     propose: proposeBy<R>((command, answer) => void enqueue({ kind: "propose", command, answer })),
     read: ask<S>((answer) => ({ kind: "read", answer })),
     stale: Effect.sync(() => driver.machineState),
+    readWith: (part) => readBy((state) => copyOfResponse(part(state))),
+    staleWith: (part) => Effect.sync(() => copyOfResponse(part(driver.machineState))),
     subscribe: (options) => subscriptions.stream(options),
     changeMembers: (wanted) =>
       Effect.suspend(() =>

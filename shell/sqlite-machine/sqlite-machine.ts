@@ -1,8 +1,10 @@
 /** A replicated SQLite database: a `StoredMachine` around the program's `apply(db, command)`. */
+
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import type { LogIndex } from "../../kernel/index.ts";
+import { assertSchema, type CommandSchema } from "../../state-machine/command-schema.ts";
 import {
   type Json,
   type JsonLike,
@@ -17,13 +19,8 @@ import {
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { inheritSource, sourceOf } from "../../state-machine/source.ts";
 import { scratchCopies } from "../../state-machine/stored-machine.ts";
-import {
-  assertSchema,
-  type CommandSchema,
-  checked,
-  encoded,
-  type StoredTypedMachine,
-} from "../../state-machine/typed-machine.ts";
+import { markedText, SCHEMA } from "../../state-machine/text-commands.ts";
+import { checked, type StoredTypedMachine } from "../../state-machine/typed-machine.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { DIGEST_SCHEME, digestRange } from "./sqlite-digest.ts";
 import { SqliteFile } from "./sqlite-file.ts";
@@ -87,7 +84,7 @@ const OPTIONS = {
 export function sqliteMachine<R>(
   options: SqliteMachineOptions<R, Uint8Array> & { readonly command: "bytes" },
 ): StoredBytesMachine<R, DatabaseSync>;
-/** With typed commands in sessions. A client sends the text that `encode` makes. */
+/** With typed commands in sessions. A client sends their JSON, or the text of `encode`. */
 export function sqliteMachine<R extends JsonLike<R>, I, O extends JsonLike<O>>(
   options: TypedOptions<R, I, O> & { readonly sessions: SessionOptions },
 ): StoredMachine<SessionResponse<R>, DatabaseSync> & Encoding<I>;
@@ -100,8 +97,8 @@ export function sqliteMachine<R extends JsonLike<R>>(
   options: SqliteMachineOptions<R> & { readonly sessions: SessionOptions },
 ): StoredMachine<SessionResponse<R>, DatabaseSync>;
 /**
- * A machine for one run of one server. `read` and `stale` give a connection that cannot write: use
- * it at once, because an install replaces it. Throws TypeError for bad options.
+ * A machine for one run of one server. `read` and `stale` call your function with a connection that
+ * cannot write. Do not keep it, because an install replaces it. Throws TypeError for bad options.
  */
 export function sqliteMachine<R>(options: SqliteMachineOptions<R>): StoredMachine<R, DatabaseSync>;
 export function sqliteMachine(given: SqliteMachineOptions<unknown, never>): object {
@@ -126,7 +123,8 @@ function typedMachineOf(options: TextOptions, command: unknown): object {
   const { check = () => null, sessions } = options;
   const machine = {
     ...machineOf({ ...options, check: (text) => checked(text, check) }, JSON.parse),
-    encode: (given: unknown) => encoded(command as CommandSchema<unknown, Json>, given),
+    [SCHEMA]: command,
+    encode: (given: unknown) => markedText(command as CommandSchema<unknown, Json>, given),
   };
   return sessions ? machine : { ...machine, command };
 }

@@ -114,6 +114,7 @@ export const ReportSchema = Schema.Struct({
   run: Name,
   confirmed: Count,
   version: Count,
+  ledgerFormat: Schema.optionalKey(Count),
   mayPause: Schema.optionalKey(Schema.Boolean),
   checkpoints: Schema.optionalKey(
     Schema.Struct({ scheme: Short, digests: Digests, wantsNext: Schema.Boolean }),

@@ -63,8 +63,8 @@ export interface SimulatedCluster<S, R, C = string, A = C extends string ? strin
    * returns nothing, or returns a condition, which must become truthy.
    */
   readonly eventually: <T>(check: (() => T) & NoInfer<Decisive<Awaited<T>>>) => Promise<void>;
-  /** The machine's state, with every command that was answered before. Waits for a leader. */
-  readonly read: () => Promise<S>;
+  /** The state or its `part`, with every command that was answered before. Waits for a leader. */
+  readonly read: (<V>(part: (state: S) => V) => Promise<V>) & (() => Promise<S>);
   /** Adds a line to the report of a failure. */
   readonly log: (text: string) => void;
 }

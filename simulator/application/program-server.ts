@@ -37,6 +37,8 @@ const REQUESTS = [
   ...["addMember", "promoteMember", "removeMember", "replaceMember", "moveMember"],
 ] as const;
 
+type Part = (state: unknown) => unknown;
+
 const MAX_STATE_CHARS = 160;
 
 /** The beginning of a state, which may be large and read often. */
@@ -80,7 +82,7 @@ export class ProgramServer {
       failed: this.#life.process.run(() => this.#ask("failed", () => server.failed)),
       propose: this.#proposer(server.propose),
       session: () => session,
-      stale: () => this.#stale(),
+      stale: (part?: Part) => this.#stale(part),
       status: () => {
         this.#life.process.scheduler.poll("a server's status");
         return server.status();
@@ -109,12 +111,12 @@ export class ProgramServer {
     workload.hasRead ||= workload.isOn && this.#isCalled && !this.#life.isOld;
   }
 
-  #stale(): unknown {
+  #stale(part?: Part): unknown {
     this.#noteRead();
     this.#life.process.scheduler.poll("a server's state");
-    const value = this.#server.stale();
+    const value = this.#server.stale(part as Part);
     const { appliedIndex } = this.#server.status();
-    if (appliedIndex !== this.#staleIndex) this.#trace("stale", [], { value });
+    if (appliedIndex !== this.#staleIndex) this.#trace("stale", part ? [part] : [], { value });
     this.#staleIndex = appliedIndex;
     return value;
   }

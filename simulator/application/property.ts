@@ -43,7 +43,7 @@ export type ApplicationProperty = ReturnType<typeof fc.asyncProperty<[seed: numb
  *   const connect = await cluster.start((server) => server.session());
  *   let confirmed = 0;
  *   await cluster.runClients(() => connect().propose("1").then(() => confirmed++, () => {}));
- *   assert((await cluster.read()) >= confirmed);
+ *   assert(await cluster.read((sum) => sum >= confirmed));
  * });
  * await fc.assert(property, { numRuns: 10 });
  * ```

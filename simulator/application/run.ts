@@ -178,7 +178,7 @@ class TestRun {
       external: (service) => this.#externalOf(service),
       runClients: (operation) => this.#runClients(operation),
       eventually: (check) => this.#eventually(check),
-      read: () => this.#servers.read(),
+      read: <V>(part?: (state: unknown) => V) => this.#servers.read(part) as Promise<V>,
       log: (text) => this.#recorder.trace(`${currentContext().process.name}: ${text}`),
     };
     whenSettled(

@@ -161,15 +161,18 @@ export class Servers {
     });
   }
 
-  /** A copy of the state, which later commands do not change. */
-  async read(): Promise<unknown> {
+  /** A copy of the state or of its `part`, which later commands do not change. */
+  async read(part?: (state: unknown) => unknown): Promise<unknown> {
     const { process } = currentContext();
     for (; ; await sleep(process, POLL_INTERVAL)) {
       const { leader } = this;
       if (leader === undefined) continue;
       const read = this.ask(leader.id, (server) => server.read().then(copyOfResponse));
       const [outcome] = await Promise.allSettled([read]);
-      if (outcome.status === "fulfilled") return sleep(process, 0, outcome.value);
+      if (outcome.status === "rejected") continue;
+      // An error of `part` is the test's own, and no reason to read again.
+      const state = await sleep(process, 0, outcome.value);
+      return typeof part === "function" ? part(state) : state;
     }
   }
 

@@ -116,8 +116,9 @@ export const ASSUMPTIONS_WITH_HOST = {
     "For `withSessions`: the `apply` of the machine inside returns no promise. Its result may be " +
     "anything else, except where the full server keeps the JSON rule: in each term whose " +
     "leader has not recorded that any response is allowed, as in a log from before 0.9.0. Then " +
-    "`apply` must return a state, and a response that is plain JSON. An async `apply` would " +
-    "break this: the session throws, and a retry runs again.",
+    "`apply` must return a state, and a response that is plain JSON. If `apply` throws, each " +
+    "server reports that failure to the sessions before the next entry. A cluster with a member " +
+    "of 0.10.0 would break this: there a retry runs again.",
   clients:
     "For `server.session()`: no two sessions draw the same number, which has 52 random bits. Two " +
     "clones of a virtual machine that draw the same random numbers would break this.",

@@ -1,5 +1,7 @@
 /** The functions of the statements that are outside the subset of TypeScript which is proved. */
+
 import { type Durable, type KernelConfig, recover } from "../../kernel/index.ts";
+import { type KeptFailure, RepeatedFailure } from "../../state-machine/session-failures.ts";
 import { sameData } from "./same-data.ts";
 
 /** Whether two values are equal at every depth. */
@@ -26,4 +28,17 @@ export function countCalls<Result, Value>(
     return result;
   });
   return { value, calls };
+}
+
+/** The result of `work`, or that of `instead` if a session throws a failure that it has stored. */
+export function unlessItFails<Value>(
+  work: () => Value,
+  instead: (failure: KeptFailure) => Value,
+): Value {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof RepeatedFailure) return instead(error.failure);
+    throw error;
+  }
 }

@@ -5,8 +5,9 @@
  *   it, and after its session has expired. A restored cluster does not repeat what ran before its
  *   backup was taken.
  * - That is so whatever `apply` returns, even a response that is not plain JSON, or a result
- *   without `state`.
- * - Each attempt at a command gets the response of that one run, or a refusal with a true reason.
+ *   without `state`. It is also so if `apply` throws.
+ * - Each attempt at a command gets the response or the failure of that one run, or a refusal with a
+ *   true reason.
  * - The counters and the table of sessions in memory always pass the checks with which a snapshot
  *   is read.
  *
@@ -16,9 +17,9 @@
  *
  * In full: begin with any `firstWorld`, and let any of the `EVENTS` happen, with any arguments, in
  * any order and any number of times. Then each clause of `properties` is true, for all arguments,
- * and the sessions never throw. An event that returns null cannot happen. The events call the real
- * `withSessions`, around a machine that may return anything. Each "Assumed" names its entry in
- * `assumptions.ts`.
+ * and the sessions throw nothing of their own but a stored failure. An event that returns null
+ * cannot happen. The events call the real `withSessions`, around a machine that may return anything,
+ * or throw. Each "Assumed" names its entry in `assumptions.ts`.
  *
  * The cluster is one log here, which each server applies once and in order. That is what
  * `system.ts` gives: a request has at most one entry, above all that was committed when it came,
@@ -31,9 +32,15 @@
  * each call, in `spec/contract/sessions/`. `server-sessions.ts` is about another kind of session,
  * and neither statement builds on the other.
  */
+
 import type { LogIndex } from "../../kernel/index.ts";
 import { isKept, type Json, keptResponse, lacksState } from "../../state-machine/json.ts";
 import { parseSessionCommand, type SessionCommand } from "../../state-machine/session-command.ts";
+import {
+  isFailure,
+  type KeptFailure,
+  withReportedFailure,
+} from "../../state-machine/session-failures.ts";
 import type { Sessions } from "../../state-machine/session-snapshot.ts";
 import {
   emptySessionTable,
@@ -45,7 +52,7 @@ import {
 import { type Refusal, type SessionResponse, withSessions } from "../../state-machine/sessions.ts";
 import type { Applied, StateMachine } from "../../state-machine/state-machine.ts";
 import type { Clauses } from "./log-words.ts";
-import { countCalls, isSame } from "./primitives.ts";
+import { countCalls, isSame, unlessItFails } from "./primitives.ts";
 
 /** What never changes in a cluster. */
 export interface Setup {
@@ -65,7 +72,14 @@ export interface Outcome {
   readonly response: unknown;
   /** False if the response is not plain JSON, or if `apply` returned no state. */
   readonly isStorable: boolean;
+  /** `apply` has thrown, and `response` is that failure. */
+  readonly hasFailed: boolean;
 }
+
+/** What an attempt gets. `failed` stands for a throw. */
+export type Answer =
+  | SessionResponse<unknown>
+  | { readonly kind: "failed"; readonly response: unknown };
 
 export interface World {
   readonly setup: Setup;
@@ -77,7 +91,7 @@ export interface World {
   /** The entry that the latest event has applied, with the response to it. */
   readonly latest: {
     readonly command: SessionCommand;
-    readonly answer: SessionResponse<unknown>;
+    readonly answer: Answer;
   } | null;
 }
 
@@ -91,8 +105,9 @@ export function properties(world: World, client: number, sequence: number): Clau
     getsItsFirstResponse:
       answer === null ||
       answer.kind === "refused" ||
-      (answer.kind === "answered" &&
+      (answer.kind !== "opened" &&
         runs === 1 &&
+        (answer.kind === "failed") === world.outcome(client, sequence).hasFailed &&
         isSame(answer.response, world.outcome(client, sequence).response)),
     refusalIsTrue: answer?.kind !== "refused" || isReason(world, client, sequence, answer.reason),
     canBeRestored: setup.isStored || isRestorable(limitOf(setup), world.sessions, client),
@@ -109,7 +124,8 @@ export function isReason(world: World, client: number, sequence: number, reason:
   if (reason === "unknown-session") return client > world.sessions.opened && runs === 0;
   if (reason === "expired") return session === undefined;
   const isOvertaken = session !== undefined && session.sequence > sequence;
-  const lacksResponse = runs === 1 && !world.outcome(client, sequence).isStorable;
+  const { isStorable, hasFailed } = world.outcome(client, sequence);
+  const lacksResponse = runs === 1 && !isStorable && !hasFailed;
   return reason === "stale" && (isOvertaken || lacksResponse);
 }
 
@@ -130,7 +146,7 @@ export function firstWorld(setup: Setup): World {
     setup,
     sessions: around(setup, {}).initial,
     runs: () => 0,
-    outcome: () => ({ response: undefined, isStorable: false }),
+    outcome: () => ({ response: undefined, isStorable: false, hasFailed: false }),
     latest: null,
   };
 }
@@ -140,7 +156,7 @@ export const EVENTS = {
    * The servers apply an entry with any text. If the machine inside is called, it returns `result`.
    * Assumed (`actions`): each server applies each entry once and in order.
    * Assumed (`snapshots`): a server that starts from a snapshot has the same state as the others.
-   * Assumed (`machine`): `apply` is deterministic, and does not throw.
+   * Assumed (`machine`): `apply` is deterministic.
    * Assumed (`results`): `result` is no promise, and the JSON rule for responses is not in
    * force.
    */
@@ -151,33 +167,32 @@ export const EVENTS = {
     version: number | undefined,
     result: Applied<unknown, Json>,
   ): World | null => {
-    const { setup, sessions } = world;
-    const command = parseSessionCommand(text);
-    // `storedSessions` passes only the session that the command names, and writes that one back.
-    const named = command.kind === "command" ? command.client : null;
-    const row = withRow(emptySessionTable, sessions.table, named);
-    const given = setup.isStored ? { ...sessions, table: row } : sessions;
-    const { value, calls } = countCalls(result, (apply) =>
-      around(setup, { apply }).apply(given, text, index, version),
-    );
-    const { state, response: answer } = value;
-    const written = withRow(
-      sessions.table,
-      state.table,
-      answer.kind === "opened" ? answer.client : named,
-    );
-    const isFirst = (client: number, sequence: number): boolean =>
-      isOf(command, client, sequence) && calls > 0 && world.runs(client, sequence) === 0;
     const outcome = outcomeOf(world, result);
-    return {
-      setup,
-      sessions: setup.isStored ? { ...state, table: written } : state,
-      runs: (client, sequence) =>
-        world.runs(client, sequence) + (isOf(command, client, sequence) ? calls : 0),
-      outcome: (client, sequence) =>
-        isFirst(client, sequence) ? outcome : world.outcome(client, sequence),
-      latest: { command, answer },
-    };
+    // Plain JSON never has the form of a failure. The prover's model of JSON does not know that.
+    if (outcome.isStorable && isFailure(outcome.response)) return null;
+    const { value, calls } = attemptAt(world, { text, index, version }, result);
+    return afterEntry(world, text, value, calls, outcome);
+  },
+
+  /**
+   * The servers apply an entry, and the machine inside throws. That ends the call of the sessions,
+   * so what they would make of any `result` is dropped. The servers then report the `failure`.
+   * Assumed (`results`): each server reports that failure to the sessions.
+   */
+  fail: (
+    world: World,
+    text: string,
+    index: LogIndex,
+    version: number | undefined,
+    result: Applied<unknown, Json>,
+    failure: unknown,
+  ): World | null => {
+    const entry = { text, index, version };
+    const first = attemptAt(world, entry, result);
+    if (first.calls === 0 || !isFailure(failure)) return null;
+    const { value, calls } = withReportedFailure(failure, () => attemptAt(world, entry, result));
+    const outcome = { response: failure, isStorable: false, hasFailed: true };
+    return afterEntry(world, text, failed(value.state, failure), first.calls + calls, outcome);
   },
 
   /**
@@ -203,6 +218,65 @@ export const EVENTS = {
   },
 };
 
+type Step = Applied<Sessions<unknown>, Answer>;
+
+interface Entry {
+  readonly text: string;
+  readonly index: LogIndex;
+  readonly version: number | undefined;
+}
+
+/** One call of the real sessions, and how often they call the machine inside. */
+function attemptAt(
+  { setup, sessions }: World,
+  { text, index, version }: Entry,
+  result: Applied<unknown, Json>,
+): { readonly value: Step; readonly calls: number } {
+  // `storedSessions` passes only the session that the command names, and writes that one back.
+  const row = withRow(emptySessionTable, sessions.table, clientOf(parseSessionCommand(text)));
+  const given = setup.isStored ? { ...sessions, table: row } : sessions;
+  return countCalls(result, (apply) =>
+    unlessItFails<Step>(
+      () => around(setup, { apply }).apply(given, text, index, version),
+      (failure) => failed(given, failure),
+    ),
+  );
+}
+
+function failed(state: Sessions<unknown>, failure: KeptFailure): Step {
+  return { state, response: { kind: "failed", response: failure } };
+}
+
+/** The world after an entry that has called the machine inside so often, with this `outcome`. */
+function afterEntry(
+  world: World,
+  text: string,
+  step: Step,
+  calls: number,
+  outcome: Outcome,
+): World {
+  const { setup, sessions } = world;
+  const { state, response: answer } = step;
+  const command = parseSessionCommand(text);
+  const named = answer.kind === "opened" ? answer.client : clientOf(command);
+  const written = withRow(sessions.table, state.table, named);
+  const isFirst = (client: number, sequence: number): boolean =>
+    isOf(command, client, sequence) && calls > 0 && world.runs(client, sequence) === 0;
+  return {
+    setup,
+    sessions: setup.isStored ? { ...state, table: written } : state,
+    runs: (client, sequence) =>
+      world.runs(client, sequence) + (isOf(command, client, sequence) ? calls : 0),
+    outcome: (client, sequence) =>
+      isFirst(client, sequence) ? outcome : world.outcome(client, sequence),
+    latest: { command, answer },
+  };
+}
+
+function clientOf(command: SessionCommand): number | null {
+  return command.kind === "command" ? command.client : null;
+}
+
 /** Whether an entry is an attempt at this command. */
 export function isOf(command: SessionCommand, client: number, sequence: number): boolean {
   return command.kind === "command" && command.client === client && command.sequence === sequence;
@@ -222,9 +296,14 @@ function around(setup: Setup, functions: Partial<Inner>): Outer {
 }
 
 function outcomeOf({ setup, sessions }: World, result: Applied<unknown, Json>): Outcome {
-  if (lacksState(result, sessions.machine)) return { response: undefined, isStorable: false };
+  if (lacksState(result, sessions.machine))
+    return { response: undefined, isStorable: false, hasFailed: false };
   const kept = keptResponse(result.response, setup.isImmutable);
-  return { response: isKept(kept) ? kept : result.response, isStorable: isKept(kept) };
+  return {
+    response: isKept(kept) ? kept : result.response,
+    isStorable: isKept(kept),
+    hasFailed: false,
+  };
 }
 
 /** `table`, with the session that `client` has in `source`, if it has one there. */

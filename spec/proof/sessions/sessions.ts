@@ -3,7 +3,9 @@
  * or a higher one, or is closed. A closed session stays closed, because each new session gets a
  * number above `opened`.
  */
+
 import { isKept } from "../../../state-machine/json.ts";
+import { isFailure } from "../../../state-machine/session-failures.ts";
 import { sessionOf } from "../../../state-machine/session-table.ts";
 import type { Clauses } from "../../statement/log-words.ts";
 import { isSame } from "../../statement/primitives.ts";
@@ -31,7 +33,7 @@ interface Choice {
 export function invariant(world: World, _ghost: Ghost, { client, sequence }: Probe): Clauses {
   const session = sessionOf(world.sessions.table, client);
   const runs = world.runs(client, sequence);
-  const { response, isStorable } = world.outcome(client, sequence);
+  const { response, isStorable, hasFailed } = world.outcome(client, sequence);
   // A session that has had no command has the number 0.
   const isLatest = session !== undefined && session.sequence === sequence && sequence >= 1;
   return {
@@ -42,8 +44,9 @@ export function invariant(world: World, _ghost: Ghost, { client, sequence }: Pro
     responseIsRemembered:
       !isLatest ||
       (runs === 1 &&
-        isKept(session.response) === isStorable &&
-        (!isStorable || isSame(session.response, response))),
+        isFailure(session.response) === hasFailed &&
+        isKept(session.response) === (isStorable || hasFailed) &&
+        (!isKept(session.response) || isSame(session.response, response))),
   };
 }
 
@@ -69,6 +72,7 @@ export function atFirst(): Choice {
 
 export const KEEPS = {
   apply: entryKeepsInvariant,
+  fail: entryKeepsInvariant,
   restore: eventKeepsInvariant,
   expire: eventKeepsInvariant,
 };

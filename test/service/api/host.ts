@@ -75,6 +75,8 @@ export function stub({
     id: "n1",
     propose: () => never,
     read: never,
+    readWith: () => never,
+    staleWith: (part) => Effect.sync(() => part(machine.initial)),
     stale: Effect.succeed(machine.initial),
     subscribe: () => Stream.never,
     changeMembers: () => never,

@@ -17,6 +17,8 @@ it.each([
     return Effect.fail(error);
   });
   const server = stub({ read, status: committing().server.status });
-  expect(await Effect.runPromise(Effect.flip(readAcrossLeaderChange(server, 10)))).toBe(error);
+  expect(
+    await Effect.runPromise(Effect.flip(readAcrossLeaderChange(server, 10, server.read))),
+  ).toBe(error);
   expect(made).toBe(attempts);
 });

@@ -1,10 +1,12 @@
 /** Node runs both statements about sessions on the real table, and reaches each of their outcomes. */
+
 import { expect, it } from "vitest";
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
 import { falseIn } from "../../../spec/contract/evaluate.ts";
 import * as server from "../../../spec/statement/server-sessions.ts";
 import * as client from "../../../spec/statement/sessions.ts";
 import { openSession, sessionCommand, withSessions } from "../../../state-machine/index.ts";
+import { keptFailure } from "../../../state-machine/session-failures.ts";
 import { sessionOf } from "../../../state-machine/session-table.ts";
 import { SEED } from "../../tools/seed.ts";
 
@@ -84,6 +86,10 @@ function clientEvent(world: client.World): [client.World | null, string] {
   if (random() < 0.03) return [EVENTS.expire(world, session), "expiry on disk"];
   const command = sessionCommand(session, sequence, "");
   const text = random() < 0.8 ? command : pick([openSession, openSession, "nonsense"]);
+  if (random() < 0.1) {
+    const failure = keptFailure(String(random()));
+    return [EVENTS.fail(world, text, 1, undefined, RESULTS.null(), failure), "throw"];
+  }
   const [result, make] = pick(Object.entries(RESULTS));
   const next = EVENTS.apply(world, text, 1, undefined, make() as never)!;
   const { answer } = next.latest!;
@@ -120,9 +126,10 @@ it.each([false, true])(
     expect([...reached].sort()).toEqual([
       ...["answered after 1", "expired after 0", "expired after 1"],
       ...(isStored ? ["expiry on disk"] : []),
+      "failed after 1",
       ...["malformed", "no JSON: answered", "no state: stale", "null: answered", "opened"],
       ...["plain JSON: answered", "restore", "stale after 0", "stale after 1"],
-      "unknown-session after 0",
+      ...["throw", "unknown-session after 0"],
     ]);
   },
 );

@@ -27,6 +27,18 @@ export const SESSION_DUTIES: readonly Duty[] = [
     portable: "It never uses the JSON rule: only the full server imports `withResponseRule`.",
   },
   {
+    of: "results",
+    quotes: ["reports that failure to the sessions"],
+    full: [
+      edit(
+        "drops what the sessions make of a failure",
+        ["shell/outcomes/used-numbers.ts", "{ ...step, at, usesNumber", "{ ...step, usesNumber"],
+        ["shell/outcomes/used-numbers.test.ts", "gives each retry the first failure"],
+      ),
+    ],
+    portable: "A throw of `apply` stops it, so no retry follows.",
+  },
+  {
     of: "clients",
     quotes: ["no two sessions draw the same number", "no two sessions have the same number"],
     full: [
