@@ -3,7 +3,7 @@
  * session cannot note that itself. Nor may it: only the leader's throw counts. So the server calls
  * `apply` once more, and reports the failure. The session then stores it, and runs nothing.
  *
- * The report is no argument of `apply`, because a program's wrapper around its machine would drop it.
+ * The report is no argument of `apply`, because a program's wrapper would drop it.
  */
 
 /**

@@ -94,6 +94,19 @@ export interface PromiseSession<R, C = string> {
   readonly propose: Abortable<[command: C], R>;
 }
 
+/** A read of a `part` of the state, or of the live state. */
+export interface Read<S> {
+  <V>(part: (state: S) => V, options?: CallOptions): Promise<V>;
+  (): Promise<S>;
+  (options?: CallOptions): Promise<S>;
+}
+
+/** A stale read of a `part` of the state, or of the live state. */
+export interface StaleRead<S> {
+  <V>(part: (state: S) => V): V;
+  (): S;
+}
+
 /** What `startServer` gives. A mock of `PromiseServer` needs none of these members. */
 export interface EmbeddedServer<S, R, C = string, A = C extends string ? string : unknown>
   extends Omit<PromiseServer<S, R, C, A>, "setPeers">,
@@ -103,10 +116,9 @@ export interface EmbeddedServer<S, R, C = string, A = C extends string ? string 
    * (§6.4), and gives a copy of its result. Without `part`, it gives the state itself, which you
    * must not change, and which later commands may change.
    */
-  readonly read: (<V>(part: (state: S) => V, options?: CallOptions) => Promise<V>) &
-    Abortable<[], S>;
+  readonly read: Read<S>;
   /** Like `read`, but at once and from this server's own state, which may be old. */
-  readonly stale: (<V>(part: (state: S) => V) => V) & (() => S);
+  readonly stale: StaleRead<S>;
   /** For exactly-once commands. It costs nothing, and needs no closing. */
   readonly session: () => PromiseSession<R, C>;
   /**

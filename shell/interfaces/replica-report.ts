@@ -11,7 +11,7 @@ export interface ReplicaReport {
   readonly health: "sound" | "diverged" | "stopped";
   /** The version that its machine declares. */
   readonly version: number;
-  /** The latest format of ledger records that it can read. Release 0.10.0 does not say. */
+  /** The latest format of ledger records that it can read. A brief report need not say. */
   readonly ledgerFormat?: number;
   /** It makes a snapshot that may block its event loop. */
   readonly mayPause?: boolean;

@@ -73,7 +73,7 @@ export function reportToSend(report: ReplicaReport, wantsAnswer: boolean): objec
   return {
     ...report,
     outcomes: { ...report.outcomes, canJudge: true },
-    ledgerFormat: 3,
+    ledgerFormat: report.ledgerFormat ?? 3,
     dropsUndefined: true,
     anyResponse: true,
     failures: wantsAnswer ? [0] : [],

@@ -64,7 +64,7 @@ export interface SimulatedCluster<S, R, C = string, A = C extends string ? strin
    */
   readonly eventually: <T>(check: (() => T) & NoInfer<Decisive<Awaited<T>>>) => Promise<void>;
   /** The state or its `part`, with every command that was answered before. Waits for a leader. */
-  readonly read: (<V>(part: (state: S) => V) => Promise<V>) & (() => Promise<S>);
+  readonly read: { <V>(part: (state: S) => V): Promise<V>; (): Promise<S> };
   /** Adds a line to the report of a failure. */
   readonly log: (text: string) => void;
 }

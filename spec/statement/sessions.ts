@@ -18,8 +18,8 @@
  * In full: begin with any `firstWorld`, and let any of the `EVENTS` happen, with any arguments, in
  * any order and any number of times. Then each clause of `properties` is true, for all arguments,
  * and the sessions throw nothing of their own but a stored failure. An event that returns null
- * cannot happen. The events call the real `withSessions`, around a machine that may return anything,
- * or throw. Each "Assumed" names its entry in `assumptions.ts`.
+ * cannot happen. The events call the real `withSessions`, around a machine that may return
+ * anything, or throw. Each "Assumed" names its entry in `assumptions.ts`.
  *
  * The cluster is one log here, which each server applies once and in order. That is what
  * `system.ts` gives: a request has at most one entry, above all that was committed when it came,

@@ -359,7 +359,18 @@ describe("the machine inside", () => {
     expect(snapshotAfter(5n)).toBe(`${start}:[[1,1]],"format":2,"machine":"[1]"}`);
     const { restore } = withSessions(tally([]), { maxSessions: 1 });
     expect(() => restore(`${start}:[[1,1]],"machine":"[1]"}`)).toThrow("not the canonical text");
-    expect(() => restore(`${start}:[[1]],"format":3}`)).toThrow("3 needs a later release");
+    expect(() => restore(`${start}:[[1]],"format":4}`)).toThrow("4 needs a later release");
+  });
+
+  it("a snapshot with a failure has the format 3, and gives that failure back", () => {
+    const { restore, snapshot, apply } = withSessions(tally([]), { maxSessions: 1 });
+    const textOf = (row: string) =>
+      `{"maxSessions":1,"opened":1,"sessions":[${row}],"format":3,"machine":"[1]"}`;
+    const text = textOf('[1,2,null,"no money"]');
+    expect(snapshot(restore(text))).toBe(text);
+    expect(() => apply(structuredClone(restore(text)), "session 1 2 x", 3)).toThrow("no money");
+    for (const row of ['[1,2,7,"no money"]', "[1,2,null,7]", '[1,0,null,"no money"]'])
+      expect(() => restore(textOf(row))).toThrow("snapshot of sessions: ");
   });
 
   it.each([

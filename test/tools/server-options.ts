@@ -74,6 +74,7 @@ function settings(name: string, defaults: Readonly<object>): string {
 
 /** Such as `transfer(to)`, or the bare name of a field. */
 function callOf({ name, type }: Member): string {
+  if (/^: (Stale)?Read</.test(type)) return `${name}(part?)`;
   const [, list] = /^: (?:Abortable<\[|\()([^\])]*)/.exec(type) ?? [];
   if (list === undefined) return name;
   return `${name}(${[...list.matchAll(/(\w+\??):/g)].map(([, it]) => it).join(", ")})`;
@@ -84,6 +85,13 @@ function fields(members: readonly Member[]): string {
     ["Name", "Meaning"],
     members.map((it) => [`\`${callOf(it)}\``, meaningOf(it)]),
   );
+}
+
+/** `EmbeddedServer` declares some members of `PromiseServer` again, with more forms. */
+function methods(): readonly Member[] {
+  const own = membersOf("EmbeddedServer");
+  const all = joined(["PromiseServer", "EmbeddedServer", "Membership"]);
+  return all.map((member) => own.find(({ name }) => name === member.name) ?? member);
 }
 
 export function serverOptionsPage(): string {
@@ -134,7 +142,7 @@ ${options(membersOf("SqliteMachineOptions"))}
 
 A method that makes a request returns a promise, and takes \`{ signal }\` as its last argument. It rejects with one of [five errors](errors.md#errors-of-a-call).
 
-${fields(joined(["PromiseServer", "EmbeddedServer", "Membership"]))}
+${fields(methods())}
 
 ### Options of a membership call
 

@@ -2,10 +2,13 @@
 
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
+import { Schema } from "effect";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type LocalCluster, sqliteMachine } from "../../../shell/index.ts";
 import { ledgerCommand } from "../../../shell/outcomes/ledger.ts";
 import { Monitor } from "../../../shell/replica/monitor.ts";
+import { reportToSend } from "../../../shell/transport/peer-release.ts";
+import { ReportSchema } from "../../../shell/transport/schema.ts";
 import { openSession, type Sessions, withSessions } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { settled, virtualCluster } from "../embed/virtual-time.ts";
@@ -134,8 +137,8 @@ it("beside a member of 0.10.0 a retry runs again, and so it replays", async () =
   const { reported } = Monitor.prototype;
   const old = vi.spyOn(Monitor.prototype, "reported");
   onTestFinished(() => old.mockRestore());
-  old.mockImplementation(function (this: never, state, peer, { ledgerFormat: _, ...report }, now) {
-    reported.call(this, state, peer, report, now);
+  old.mockImplementation(function (this: never, state, peer, report, now) {
+    reported.call(this, state, peer, { ...report, ledgerFormat: 3 }, now);
   });
   const cluster = await withTwoSessions(KINDS["in place"]());
   const pay = () => outcomeOf(cluster.propose("session 1 1 pay"));
@@ -144,6 +147,13 @@ it("beside a member of 0.10.0 a retry runs again, and so it replays", async () =
   await restart(cluster);
   expect([await pay(), await pay()]).toEqual(saying("try 3", "try 3"));
   expect(await statesOf(cluster)).toMatchObject(Array(3).fill({ tries: 3 }));
+});
+
+it("a report over TCP says which records its server can read", () => {
+  const outcomes = { after: 0, upTo: 0, needs: 0, source: "", isBrief: false };
+  const report = { run: "a", confirmed: 0, health: "sound", version: 0, outcomes } as const;
+  const sent = reportToSend({ ...report, ledgerFormat: 4 }, false);
+  expect(Schema.decodeUnknownSync(ReportSchema)(sent).ledgerFormat).toBe(4);
 });
 
 it("only a verdict that uses up a number has a format at which 0.10.0 halts", () => {

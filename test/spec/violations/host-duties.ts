@@ -326,7 +326,7 @@ export const HOST_DUTIES: readonly Duty[] = [
   },
   {
     of: "machine",
-    quotes: ["The state machine is deterministic", "does not throw"],
+    quotes: ["The state machine is deterministic", "`apply` is deterministic", "does not throw"],
     ...neither("The state machine is the user's. `simulate` tests it."),
   },
   {

@@ -121,9 +121,9 @@ export const sessions: readonly Bug[] = [
   {
     name: "snapshot-loses-session-order",
     about: "the snapshot loses the order in which sessions were used",
-    find: `  for (const { client, sequence, response } of sessionsByUse(table)) {`,
+    find: `  for (const session of sessionsByUse(table)) {`,
     replace: `  const byName = [...sessionsByUse(table)].sort((a, b) => a.client - b.client);
-  for (const { client, sequence, response } of byName) {`,
+  for (const session of byName) {`,
     harms: "safety",
     within: "sessions",
     breaks: "Exactly Once",
