@@ -23,6 +23,8 @@ export type {
   EmbeddedServer,
   PromiseServer,
   PromiseSession,
+  Read,
+  StaleRead,
 } from "./embed/promise-server.ts";
 export { type OptionsWith, serverLayer, startServer } from "./embed/start-server.ts";
 export { transferLeadership } from "./embed/step-down.ts";

@@ -150,7 +150,7 @@ it("beside a member of 0.10.0 a retry runs again, and so it replays", async () =
 });
 
 it("a report over TCP says which records its server can read", () => {
-  const outcomes = { after: 0, upTo: 0, needs: 0, source: "", isBrief: false };
+  const outcomes = { after: 0, upTo: 0, needs: 0, source: "a", isBrief: false };
   const report = { run: "a", confirmed: 0, health: "sound", version: 0, outcomes } as const;
   const sent = reportToSend({ ...report, ledgerFormat: 4 }, false);
   expect(Schema.decodeUnknownSync(ReportSchema)(sent).ledgerFormat).toBe(4);
