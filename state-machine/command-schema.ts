@@ -1,6 +1,8 @@
 /** Runs the schema of commands on a value, and gives the text that the log stores for it. */
+
 import { isOfEffect3 } from "./effect-3.ts";
 import { plainText } from "./json.ts";
+import { callbacksOf } from "./schema-parts.ts";
 import { silenceIfPromise } from "./unhandled-rejection.ts";
 
 /** A schema of Zod, Valibot, ArkType, Effect and others: see standardschema.dev. */
@@ -31,7 +33,7 @@ export function assertSchema(schema: unknown): void {
   );
 }
 
-/** The schema has answered with a promise. Zod also does that if one of its checks throws. */
+/** The schema has answered with a promise, which may reject with what a check has thrown. */
 class LateAnswer extends TypeError {
   readonly answer: PromiseLike<unknown>;
 
@@ -52,9 +54,22 @@ export async function causeOf(error: unknown): Promise<unknown> {
 }
 
 export function resultOf<O>(schema: CommandSchema<unknown, O>, command: unknown): SchemaResult<O> {
-  const result = schema["~standard"].validate(command);
+  const result = answerOfZod(schema, command) ?? schema["~standard"].validate(command);
   if (silenceIfPromise(result)) throw new LateAnswer(result as PromiseLike<unknown>);
   return result as SchemaResult<O>;
+}
+
+/**
+ * Zod's `validate` drops the first promise that a callback returns, and its rejection would end the
+ * process. So this does what `safeParseAsync` does, but without its `await`. It gives undefined if
+ * `validate` is safe to call, which is faster, and words the issues.
+ */
+function answerOfZod(schema: object, command: unknown): unknown {
+  const internals = Reflect.get(schema, "_zod");
+  if (typeof internals?.run !== "function" || callbacksOf(schema).length === 0) return undefined;
+  const answer = internals.run({ value: command, issues: [] }, { async: true });
+  if (answer instanceof Promise) return answer;
+  return answer.issues.length === 0 ? { value: answer.value } : undefined;
 }
 
 const ONLY_JSON =

@@ -14,7 +14,7 @@ import {
   type SchemaIssue,
   textOfResult,
 } from "./command-schema.ts";
-import { conversionsOf, type Place } from "./schema-conversions.ts";
+import { conversionsOf, type Place } from "./schema-parts.ts";
 import { parseSessionCommand, sessionCommand } from "./session-command.ts";
 import { isStoredMachine } from "./stored-machine.ts";
 import { innerMachines } from "./wrapped-initial.ts";

@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { z as z3 } from "zod/v3";
-import { type CommandSchema, encoded } from "../../state-machine/command-schema.ts";
+import { type CommandSchema, causeOf, encoded } from "../../state-machine/command-schema.ts";
 import { openSession, typedMachine, withSessions } from "../../state-machine/index.ts";
 import { acceptorOf } from "../../state-machine/text-commands.ts";
 
@@ -101,7 +101,29 @@ describe("a schema that converts nothing", () => {
   });
 });
 
-it("`encode` throws for a check that throws, and leaves no rejection unhandled", () => {
-  const schema = z.string().refine((it) => new URL(it));
-  expect(() => machineOf(schema).encode("no address")).toThrow("one of its checks has thrown");
-});
+const fail = (): never => {
+  throw new Error("no address");
+};
+
+it.each([
+  ["throws", z.string().refine(fail)],
+  ["throws in Zod 3", z3.string().refine(fail)],
+  ["rejects", z.string().refine(async () => fail())],
+  ["rejects in `superRefine`", z.string().superRefine(async () => fail())],
+  ["rejects in `transform`", z.string().transform(async () => fail())],
+  [
+    "rejects in Valibot",
+    v.pipeAsync(
+      v.string(),
+      v.checkAsync(async () => fail()),
+    ),
+  ],
+])(
+  "a check that %s is the cause of the refusal, and no rejection is unhandled",
+  async (_, schema) => {
+    const cause = await (async () => machineOf(schema).encode("a"))().catch(causeOf);
+    expect(cause).toEqual(new Error("no address"));
+    // Node reports an unhandled rejection only after the microtasks, and that fails the file.
+    await new Promise(setImmediate);
+  },
+);

@@ -5,7 +5,8 @@ import type { DatabaseSync } from "node:sqlite";
 import { Schema } from "effect";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type LocalCluster, sqliteMachine } from "../../../shell/index.ts";
-import { ledgerCommand } from "../../../shell/outcomes/ledger.ts";
+import { ledgerCommand, type Verdict } from "../../../shell/outcomes/ledger.ts";
+import { Replica } from "../../../shell/outcomes/replica.ts";
 import { Monitor } from "../../../shell/replica/monitor.ts";
 import { reportToSend } from "../../../shell/transport/peer-release.ts";
 import { ReportSchema } from "../../../shell/transport/schema.ts";
@@ -95,6 +96,22 @@ describe.each(Object.entries(KINDS))("a machine that is %s", (kind, machines) =>
     const tries = kind === "in place" ? 1 : 0;
     expect(await statesOf(cluster)).toEqual(Array(3).fill({ isOpen: true, paid: 1, tries }));
     expect(cluster.servers.flatMap((it) => it.status().alarms ?? [])).toEqual([]);
+  });
+
+  it("keeps the message of the verdict, which may be shorter than that of the throw", async () => {
+    const { dueVerdicts } = Replica.prototype;
+    const spy = vi.spyOn(Replica.prototype, "dueVerdicts");
+    onTestFinished(() => spy.mockRestore());
+    const cut = (it: Verdict) =>
+      it.failure && { ...it.failure, message: it.failure.message.slice(1) };
+    spy.mockImplementation(function (this: never, ...given) {
+      return dueVerdicts.apply(this, given).map((it) => ({ ...it, failure: cut(it) }));
+    });
+    const cluster = await withTwoSessions(machines());
+    const first = await outcomeOf(cluster.propose("session 1 1 pay"));
+    spy.mockRestore();
+    expect(await outcomeOf(cluster.propose("session 1 1 pay"))).toBe(first);
+    expect(new Set((await statesOf(cluster)).map((it) => it.tries)).size).toBe(1);
   });
 
   it("restarts right after a failure, and remembers it while a member is down", async () => {

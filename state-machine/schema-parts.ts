@@ -1,6 +1,6 @@
 /**
- * Where a schema converts a value, so that its output need not be a valid input. Standard Schema
- * has no way to ask that, so this looks into the schemas of Zod, Valibot, Effect and ArkType.
+ * What Standard Schema has no way to ask about a schema. So this looks into those of Zod, Valibot,
+ * Effect and ArkType. It finds nothing in one of another library, or behind a lazy one.
  */
 
 /** The names of the fields that lead to a part of a command. Items and dynamic keys have none. */
@@ -8,6 +8,8 @@ export type Place = readonly string[];
 
 type Node = Readonly<Record<string, unknown>>;
 type Part = readonly [names: Place, node: unknown];
+type Test = (node: Node) => boolean;
+type Search = (schema: object) => readonly Place[];
 
 /** The kinds of node that convert, in Zod 4, Valibot, Zod 3 and Effect 3. */
 const CONVERTING = /^(pipe|transform|transformation|preprocess|ZodPipeline|Transformation)$/;
@@ -17,25 +19,38 @@ const SKIPPED = ["~standard", "annotations", "defaultValue", "default"];
 /** A recursive schema may make new nodes without end. */
 const MAX_DEPTH = 24;
 
-const found = new WeakMap<object, readonly Place[]>();
+/** Where a schema converts a value, so that its output need not be a valid input. */
+export const conversionsOf: Search = searchFor(converts);
 
-/** It does not look behind a lazy schema, and finds nothing in one of another library. */
-export function conversionsOf(schema: object): readonly Place[] {
-  const places = found.get(schema) ?? placesIn(schema, 0, new Map());
-  found.set(schema, places);
-  return places;
+/** Where a schema of Zod 4 calls a function of the program, which may return a promise. */
+export const callbacksOf: Search = searchFor(
+  ({ type, check }) =>
+    check === "custom" || type === "pipe" || type === "transform" || type === "lazy",
+);
+
+function searchFor(isWanted: Test): Search {
+  const found = new WeakMap<object, readonly Place[]>();
+  return (schema) => {
+    if (!found.has(schema)) found.set(schema, placesIn(schema, isWanted, new Map(), 0));
+    return found.get(schema) as readonly Place[];
+  };
 }
 
 /** `known` has the places below each node that was met. A cycle adds none. */
-function placesIn(given: unknown, depth: number, known: Map<Node, Place[]>): Place[] {
+function placesIn(
+  given: unknown,
+  isWanted: Test,
+  known: Map<Node, Place[]>,
+  depth: number,
+): Place[] {
   if (Object(given) !== given || depth > MAX_DEPTH) return [];
   const { _zod, _def, ast } = given as Node;
   const node = (Object(_zod).def ?? _def ?? ast ?? given) as Node;
-  if (converts(node)) return [[]];
+  if (isWanted(node)) return [[]];
   if (!known.has(node)) {
     known.set(node, []);
     const below = ([names, part]: Part): Place[] =>
-      placesIn(part, depth + 1, known).map((place) => [...names, ...place]);
+      placesIn(part, isWanted, known, depth + 1).map((place) => [...names, ...place]);
     known.set(node, partsOf(node).flatMap(below));
   }
   return known.get(node) as Place[];
