@@ -12,6 +12,8 @@ export interface ReplicaReport {
   readonly health: "sound" | "diverged" | "stopped";
   /** The version that its machine declares. */
   readonly version: number;
+  /** The latest format of ledger records that it can read. A brief report need not say. */
+  readonly ledgerFormat?: number;
   /** It makes a snapshot that may block its event loop. */
   readonly mayPause?: boolean;
   /** Absent if it makes no seals. */

@@ -112,6 +112,7 @@ export const ReportSchema = Schema.Struct({
   run: Name,
   confirmed: Count,
   version: Count,
+  ledgerFormat: Schema.optionalKey(Count),
   mayPause: Schema.optionalKey(Schema.Boolean),
   seals: Schema.optionalKey(Schema.declare(isNote)),
   outcomes: Schema.Struct({
