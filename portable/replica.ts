@@ -3,8 +3,11 @@
 import type { AppliedEntry } from "../host/index.ts";
 import type { Entry } from "../kernel/index.ts";
 import { adviceOnSnapshots } from "../state-machine/default-snapshot.ts";
+import { fieldsToRecord, initialFieldsOf, withNewFields } from "../state-machine/initial-fields.ts";
+import { withCopies } from "../state-machine/json-copies.ts";
+import { roundTrip } from "../state-machine/round-trip.ts";
 import { SnapshotCheck } from "../state-machine/snapshot-check.ts";
-import { SnapshotTrials } from "../state-machine/snapshot-trials.ts";
+import { type Readers, SnapshotTrials } from "../state-machine/snapshot-trials.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
 import { isObject, isOfPlainData } from "../state-machine/state-parts.ts";
 import { versionOf } from "../state-machine/version.ts";
@@ -17,8 +20,18 @@ import type { AppliedEvent } from "./types.ts";
 const ENTRY_CHARS = 100;
 const MIN_LOG_CHARS = 1 << 20;
 
+/** A snapshot, as a store and a letter have it. */
+export interface Image {
+  /** The machine's text. */
+  readonly image: string;
+  /** The names of `initial-fields.ts`. Release 0.10.0 neither reads nor writes them. */
+  readonly fields?: readonly string[] | undefined;
+}
+
 export class Replica<S, R> {
   state: S;
+  /** The top-level fields that came from the `initial` of this release or another. */
+  fields: readonly string[];
   index = 0;
   readonly listeners = new Set<(event: AppliedEvent<R>) => void>();
   readonly #settings: Settings;
@@ -41,12 +54,13 @@ export class Replica<S, R> {
     this.#machine = machine;
     this.#trials = trialsOf(settings, machine);
     this.state = machine.initial;
+    this.fields = initialFieldsOf(machine);
   }
 
   /** Begins with a copy of the initial state, because other servers may have the same `initial`. */
   begin(): void {
-    const image = explained("the snapshot of entry 0 failed", () => this.#snapshot());
-    this.install(0, image);
+    const image = explained("the snapshot of entry 0 failed", () => this.#firstSnapshot());
+    this.install(0, { image });
     this.#trials?.check.compare(this.#machine.initial, this.state);
   }
 
@@ -93,8 +107,9 @@ export class Replica<S, R> {
     return result.response;
   }
 
-  install(index: number, image: string): void {
-    this.state = this.#restore(image);
+  install(index: number, { image, fields }: Image): void {
+    this.state = withNewFields(this.#machine, this.#restore(image), fields);
+    this.fields = fieldsToRecord(this.#machine, this.state, fields);
     this.index = index;
     this.#noteSnapshot(image);
     this.#trials?.check.restored(image.length);
@@ -102,16 +117,16 @@ export class Replica<S, R> {
   }
 
   /**
-   * The text of a snapshot, if one is due and succeeds. A failure only raises an alarm: all servers
+   * A snapshot, if one is due and succeeds. A failure only raises an alarm: all servers
    * have the same state, so a stop would end the whole cluster, and the log still has all the data.
    */
-  dueSnapshot(): string | undefined {
+  dueSnapshot(cluster: Readers): Image | undefined {
     if (!this.needsSnapshot) return undefined;
     try {
-      const image = this.#snapshot();
+      const image = withCopies(cluster.hasOlderMember, () => this.#snapshot());
       this.#failure = undefined;
       this.#noteSnapshot(image);
-      return image;
+      return { image, fields: fieldsToRecord(this.#machine, this.state, this.fields) };
     } catch (error) {
       this.#failure = `${KEEPS_LOG}: ${messageOf(error)}`;
       this.#snapshotIndex = this.index;
@@ -129,9 +144,24 @@ export class Replica<S, R> {
     return image;
   }
 
+  /** No log is dropped for this one. So the check is overruled if `restore` brings all back. */
+  #firstSnapshot(): string {
+    try {
+      return this.#snapshot();
+    } catch (refusal) {
+      try {
+        const image = this.#machine.snapshot(this.state);
+        roundTrip(this.#machine, this.state, image);
+        return image;
+      } catch {
+        throw refusal;
+      }
+    }
+  }
+
   /** Tells early, through `alarms`, what a snapshot of the present state would lose. */
-  trySnapshot(): void {
-    const thrown = this.#trials?.run(this.index, this.state, this.#settings.runtime.now());
+  trySnapshot(cluster: Readers): void {
+    const thrown = this.#trials?.run(this.index, this.state, this.#settings.runtime.now(), cluster);
     if (thrown === null) this.#failure = undefined;
     // The first text stays, or a message that varies would be a new alarm after each command.
     else if (thrown) this.#failure ??= `${KEEPS_LOG}: ${messageOf(thrown.error)}`;

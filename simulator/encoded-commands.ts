@@ -11,6 +11,7 @@ import {
 import { withDefaultSnapshot } from "../state-machine/default-snapshot.ts";
 import type { StateMachine } from "../state-machine/index.ts";
 import { isStoredMachine } from "../state-machine/stored-machine.ts";
+import { withAddedFields } from "./added-fields.ts";
 import { databaseOf, inMemory } from "./database-machine.ts";
 import { shown } from "./format.ts";
 import { TwoShapes } from "./plan.ts";
@@ -64,7 +65,8 @@ export function systemOf<S, R>(
   const system = {
     ...options,
     machine,
-    ...(upgradeFrom !== undefined && { upgradeFrom: simulatedFormOf(upgradeFrom).machine }),
+    ...(upgradeFrom !== undefined &&
+      withAddedFields({ machine, upgradeFrom: simulatedFormOf(upgradeFrom).machine })),
     ...(isStoredMachine(given) &&
       typeof invariant === "function" && {
         invariant: (state: S, before: S) =>

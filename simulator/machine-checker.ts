@@ -1,4 +1,5 @@
 /** The checks of the user's state machine: determinism, the invariant, and linearizability. */
+
 import type { LogIndex } from "../kernel/index.ts";
 import { checkLinearizability, type History } from "../linearizability/index.ts";
 import { messageOf } from "../shell/interfaces/error-message.ts";
@@ -13,6 +14,7 @@ import {
   withSessions,
 } from "../state-machine/index.ts";
 import { callPure, withPurityChecks } from "../state-machine/purity.ts";
+import { byValue } from "../state-machine/snapshot-value.ts";
 import { sourceLocationOf } from "../state-machine/source-location.ts";
 import { textOf } from "../state-machine/text-of.ts";
 import { versionOf } from "../state-machine/version.ts";
@@ -204,7 +206,7 @@ export class MachineChecker<S, R> {
     const anomaly = findClientAnomaly({
       operations,
       steps: this.#steps,
-      initial: machine.snapshot(machine.initial),
+      initial: byValue(machine.snapshot(machine.initial)),
       responseOf: ({ response }) =>
         response.kind === "answered" ? response.response : response.kind,
       show: (text) => shown(machine.restore(text).machine),

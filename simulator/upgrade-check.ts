@@ -3,8 +3,10 @@
  * two replicas that differ. Under the versions of the earlier release, both must do the same with
  * each command, and must read each other's snapshots.
  */
+
 import { ContractError, withContractChecks } from "../state-machine/contract.ts";
 import type { StateMachine } from "../state-machine/index.ts";
+import { byValue } from "../state-machine/snapshot-value.ts";
 import { textOf } from "../state-machine/text-of.ts";
 import { versionOf, versionsUpTo } from "../state-machine/version.ts";
 import type { Finding } from "./agreement.ts";
@@ -126,7 +128,8 @@ class Releases {
     } catch (error) {
       if (!(error instanceof Mistake)) throw error;
     }
-    if (again !== text) throw new Mistake(`the old code misreads ${when}`, details);
+    if (again === null || byValue(again) !== byValue(text))
+      throw new Mistake(`the old code misreads ${when}`, details);
   }
 }
 
@@ -144,7 +147,7 @@ function attempt<T>(what: string, details: readonly string[], act: () => T): T {
 }
 
 function assertSame(what: string, old: string, now: string): void {
-  if (old === now) return;
+  if (byValue(old) === byValue(now)) return;
   const [one, other] = diffExcerpts(old, now);
   throw new Mistake(what, [`old: ${one}`, `new: ${other}`]);
 }

@@ -18,6 +18,7 @@ import { assertKnownOptions } from "./known-options.ts";
 import { withPurityChecks } from "./purity.ts";
 import { roundTrip } from "./round-trip.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
+import { byValue } from "./snapshot-value.ts";
 import type { Applied, StateMachine, TextMachineOptions } from "./state-machine.ts";
 import { textOf } from "./text-of.ts";
 import { versionOf, versionsUpTo } from "./version.ts";
@@ -317,7 +318,7 @@ function assertSnapshot<S, R>(
   at: number,
 ): void {
   const text = snapshotOf(machine, state, `after ${at} commands`);
-  assertSame(rule, ["was", run.snapshots[at] as string], ["is", text]);
+  assertSame(rule, ["was", byValue(run.snapshots[at] as string)], ["is", byValue(text)]);
 }
 
 function assertResponse<S, R>(

@@ -1,27 +1,23 @@
 /**
- * The objects that a default snapshot has written, and the check that copies can replace them.
- *
- * A snapshot stores values, and never identity: an order that is both in a Map and in a queue would
- * come back as two orders. So such a state is refused, unless the order is a *constant*: it is
- * frozen, it is a Date, or the machine is immutable. A state of plain JSON is not checked, because
- * programs rely on its snapshots. Whether a state is plain may show only at its last value, so each
- * object is listed at once, and checked later.
+ * The objects that a default snapshot has written, and the check that the text loses nothing of
+ * them, such as a getter. A state of plain JSON is not checked, because programs rely on its
+ * snapshots. Whether a state is plain may show only at its last value, so each object is listed at
+ * once, and checked later.
  */
-import { DATE, hasToJson, KINDS, type Kind, kindOf, MAP, PLAIN, SET } from "./json-kinds.ts";
+import { CopyCheck, UNTIL_UPGRADED } from "./json-copies.ts";
+import { KINDS, type Kind, kindOf, MAP, PLAIN, SET } from "./json-kinds.ts";
+import { Sharing } from "./json-sharing.ts";
 
 export const OWN_FUNCTIONS = "write your own `snapshot` and `restore`";
 
 const PART_LETTERS = 1 << 10;
 const CHECKS_PER_TURN = 1 << 11;
-/** A Set blocks the event loop while it grows, for a time that is proportional to its size. */
-const MAX_SET_SIZE = 1 << 20;
 /** To list the keys of a larger object or array for the check would cause a pause. */
 export const MAX_INSPECTED_FIELDS = 10_000;
-/** A large snapshot may have so many copies for each field, item or entry that is in memory. */
-const MAX_COPIES = 100;
-const LARGE = 1 << 20;
 /** The columns of `Inventory.#table`. */
 const [OWNER, POSITION, SIZE, KIND, COLUMNS] = [0, 1, 2, 3, 4];
+/** The size of a back reference. */
+export const REFERENCE = -1;
 
 export function refusal(why: string): TypeError {
   return new TypeError(`the default snapshot cannot keep this state: ${why}`);
@@ -35,23 +31,30 @@ export class Inventory {
   /** A row for each value. It is outside the heap, which a large state may have nearly filled. */
   #table = new Int32Array(4 * COLUMNS);
   #checked = 0;
-  /** Dates are left out. */
-  readonly #seen: Set<object>[] = [new Set()];
-  /** The fields, items and entries of the objects in `#seen`. */
-  #seenSize = 0;
-  /** How often an object that is not frozen was written again. */
-  #copies = 0;
-  /** The number of each constant that is a key of a Map or a member of a Set. */
-  readonly #constantKeys = new Map<unknown, number>();
+  /** Exactly one of these two is present. */
+  readonly #sharing: Sharing | undefined;
+  readonly #copyCheck: CopyCheck | undefined;
   /** The numbers of the byte arrays in each piece of memory. */
   readonly #views = new Map<ArrayBufferLike, number[]>();
-  /** The first loss that `checkField` has found. It counts only if the state is not plain. */
-  #fieldLoss: readonly [number: number, loss: string] | null = null;
-  readonly #isImmutable: boolean | undefined;
+  /** The names of the fields of each value that is too large to be checked at once. */
+  readonly #wide: (readonly [number: number, names: readonly string[]])[] = [];
+  /** The first value that its `toJSON` has written. No letters fit that text. */
+  #converted: number | undefined;
+  readonly #isImmutable: boolean;
 
-  /** `isImmutable` is the machine's promise, or undefined if the machine is not known. */
-  constructor(isImmutable: boolean | undefined) {
+  constructor(keepsIdentity: boolean, isImmutable: boolean) {
     this.#isImmutable = isImmutable;
+    if (keepsIdentity) this.#sharing = new Sharing();
+    else this.#copyCheck = new CopyCheck(isImmutable);
+  }
+
+  get hasReferences(): boolean {
+    return this.#sharing?.hasReferences === true;
+  }
+
+  /** Call it once for each place of an object. Says whether to write a back reference there. */
+  isRepeated(value: object): boolean {
+    return this.#sharing?.isRepeated(value) === true;
   }
 
   /**
@@ -69,32 +72,39 @@ export class Inventory {
     this.#table[row + OWNER] = owner;
     this.#table[row + POSITION] = position;
     this.#table[row + SIZE] = size;
-    this.#table[row + KIND] = KINDS.indexOf(kind);
-    this.isPlain &&= kind === PLAIN;
-    if (this.#isKey(number) && typeof value === "object" && this.#isConstant(value, kind))
-      this.#constantKeys.set(value, number);
+    if (kind !== PLAIN) {
+      this.#table[row + KIND] = KINDS.indexOf(kind);
+      this.isPlain = false;
+    }
+    if (this.isPlain) return number;
+    if (kind === PLAIN && this.#isKey(number)) this.#sharing?.noteKey(value as object);
     // With two checks for each new value, the check catches up without a pause.
-    if (!this.isPlain) this.#checkUpTo(Math.min(number, this.#checked + 1));
+    this.#checkUpTo(Math.min(number, this.#checked + 1));
     return number;
   }
 
-  /** Checks one field of the value `number`, which is too large to be checked at once. */
-  checkField(number: number, name: string): void {
-    const loss = lossInField(this.#values[number] as object, name);
-    if (loss) this.#fieldLoss ??= [number, loss];
+  /** The value `number` was written as its `toJSON` wants it. */
+  noteConverted(number: number): void {
+    this.#converted ??= number;
+  }
+
+  /** The value `number` has more than `MAX_INSPECTED_FIELDS` fields, with these names. */
+  noteWide(number: number, names: readonly string[]): void {
+    this.#wide.push([number, names]);
   }
 
   /** The letters of the kinds of all values, in parts. It finishes the check on its way. */
   *letters(): Generator<string> {
-    if (this.#fieldLoss) this.#refuse(...this.#fieldLoss);
-    for (let from = 0; from < this.#values.length; from += PART_LETTERS) {
-      const end = Math.min(from + PART_LETTERS, this.#values.length);
-      this.#checkUpTo(end - 1);
+    if (!this.isPlain) for (const wide of this.#wide) yield* this.#checkWide(...wide);
+    if (this.#converted !== undefined) this.#refuse(this.#converted, "has a method `toJSON`");
+    const { length } = this.#values;
+    const isConstant = this.hasReferences ? new Uint8Array(length) : undefined;
+    for (let from = 0; from < length; from += PART_LETTERS) {
+      const end = Math.min(from + PART_LETTERS, length);
+      if (!this.isPlain) this.#checkUpTo(end - 1);
       const letters: string[] = [];
-      for (let number = from; number < end; number++) {
-        if (this.#constantKeys.size > 0) this.#checkKey(number);
-        letters.push(this.#kindAt(number).letter);
-      }
+      for (let number = from; number < end; number++)
+        letters.push(isConstant ? this.#marked(number, isConstant) : this.#kindAt(number).letter);
       yield letters.join("");
     }
     for (const numbers of this.#views.values()) if (numbers.length > 1) this.#checkViews(numbers);
@@ -117,6 +127,17 @@ export class Inventory {
     for (let [number, at] = [owner, position]; number >= 0; [number, at] = this.#placeOf(number))
       path = stepInto(this.#values[number] as object, at) + path;
     return `state${path}`;
+  }
+
+  /** `isConstant` says of each earlier value whether it comes back frozen. */
+  #marked(number: number, isConstant: Uint8Array): string {
+    const [sharing, value] = [this.#sharing as Sharing, this.#values[number]];
+    const { letter } = this.#kindAt(number);
+    const owner = this.#cell(number, OWNER);
+    if (typeof value !== "object" || value === null) return letter;
+    if (!(owner >= 0 && isConstant[owner]) && !sharing.isShared(value)) return letter;
+    isConstant[number] = Number(Object.isFrozen(value));
+    return sharing.marked(letter, value);
   }
 
   #placeOf(number: number): [owner: number, position: number] {
@@ -142,76 +163,35 @@ export class Inventory {
     }
   }
 
+  /** Yields an empty part now and then, where a server lets other work happen. */
+  *#checkWide(number: number, names: readonly string[]): Generator<string> {
+    const owner = this.#values[number] as object;
+    for (let at = 0; at < names.length; at++) {
+      const loss = lossInField(owner, names[at] as string);
+      if (loss) this.#refuse(number, loss);
+      if (at % CHECKS_PER_TURN === 0) yield "";
+    }
+  }
+
   #check(value: object, number: number): void {
     const kind = this.#kindAt(number);
-    const mayChange = !this.#isImmutable && kind !== DATE;
-    if (kind !== DATE && this.#isNew(value)) {
-      const isCollection = kind === MAP || kind === SET;
-      this.#seenSize += isCollection ? (value as Set<unknown>).size : this.#cell(number, SIZE);
-    } else if (kind !== DATE) this.#checkRepeated(value, kind, number);
+    const size = this.#cell(number, SIZE);
+    if (size === REFERENCE) return;
+    if (this.#copyCheck?.allows(value, kind, size, this.#isKey(number)) === false) {
+      const both = `${this.#pathOf(this.#values.indexOf(value))} and ${this.#pathOf(number)}`;
+      throw refusal(`${both} are one object. ${UNTIL_UPGRADED}`);
+    }
     if (!ArrayBuffer.isView(value)) {
-      const loss = lossIn(value, kind, this.#cell(number, SIZE));
+      const loss = lossIn(value, kind, size);
       if (loss) this.#refuse(number, loss);
-    } else if (mayChange && value.byteLength > 0) {
+    } else if (!this.#isImmutable && value.byteLength > 0) {
       if (!this.#views.has(value.buffer)) this.#views.set(value.buffer, []);
       this.#views.get(value.buffer)?.push(number);
     }
   }
 
-  #checkRepeated(value: object, kind: Kind, number: number): void {
-    if (!this.#isConstant(value, kind)) this.#refuseShared(this.#values.indexOf(value), number);
-    // Programs have always been free to share frozen objects.
-    if (Object.isFrozen(value)) return;
-    // If each state keeps all earlier states, the text doubles with each command.
-    if (++this.#copies < Math.max(LARGE, MAX_COPIES * this.#seenSize)) return;
-    const place = this.#pathOf(this.#values.indexOf(value));
-    const what = `${place} and other objects are shared so often that copies would fill the memory`;
-    throw refusal(`${what}. Keep no history inside a history, or ${OWN_FUNCTIONS}`);
-  }
-
-  /**
-   * The parts of a frozen object get their own check. Freezing does not protect the contents of a
-   * Map, a Set or a byte array. A Date could change too, but programs use it as a value.
-   */
-  #isConstant(value: unknown, kind: Kind): boolean {
-    if (this.#isImmutable || kind === DATE) return true;
-    return kind.itemsOf === undefined && Object.isFrozen(value);
-  }
-
-  /** Adds `value` to the objects that were seen, and says whether it was missing there. */
-  #isNew(value: object): boolean {
-    const seen = this.#seen;
-    for (let at = 1; at < seen.length; at++) if (seen[at]?.has(value)) return false;
-    const latest = seen[0] as Set<object>;
-    const { size } = latest;
-    if (latest.add(value).size === MAX_SET_SIZE) seen.unshift(new Set());
-    return latest.size > size;
-  }
-
-  /** Even a constant must be in only one place if a Map or a Set finds it by its identity. */
-  #checkKey(number: number): void {
-    const key = this.#constantKeys.get(this.#values[number]) ?? number;
-    if (key !== number) this.#refuseShared(Math.min(key, number), Math.max(key, number));
-  }
-
   #refuse(number: number, loss: string): never {
     throw refusal(`${this.#pathOf(number)} ${loss}. Use plain data, or ${OWN_FUNCTIONS}`);
-  }
-
-  #refuseShared(first: number, second: number): never {
-    const both = `${this.#pathOf(first)} and ${this.#pathOf(second)}`;
-    const what = `${both} are one object, and a restart would make two of it`;
-    const advice =
-      this.#isKey(first) || this.#isKey(second)
-        ? `or ${OWN_FUNCTIONS}. A Map or a Set finds an object by its identity`
-        : `store a deep copy from \`structuredClone\`, or ${OWN_FUNCTIONS}. ${this.#ifImmutable}`;
-    throw refusal(`${what}. Keep it in one place and refer to it by an id, ${advice}`);
-  }
-
-  get #ifImmutable(): string {
-    const advice = "If `apply` changes nothing in place, declare `isImmutable`";
-    if (this.#isImmutable !== undefined) return advice;
-    return `${advice}, and pass the machine: \`defaultSnapshot.call(machine, state)\``;
   }
 
   #isKey(number: number): boolean {
@@ -235,7 +215,6 @@ export class Inventory {
 
 /** What a copy of `value` would lack, apart from its identity. Null if it would lack nothing. */
 function lossIn(value: object, kind: Kind, size: number): string | null {
-  if (kind === PLAIN && hasToJson(value)) return "has a method `toJSON`";
   const isList = Array.isArray(value);
   // Among prototypes, only the `Array.prototype` of a realm is an array itself.
   if (isList && !Array.isArray(Object.getPrototypeOf(value))) return "is of a subclass of Array";

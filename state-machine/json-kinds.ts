@@ -11,7 +11,16 @@ export interface Kind<V = never, StandIn = never> {
   /** The items of the stand-in. Absent if the value is written with its own fields or items. */
   readonly itemsOf?: (value: V) => Iterable<unknown>;
   readonly revive: (standIn: StandIn) => unknown;
+  /** If present, `revive` returns an empty collection, and this gives it the items. */
+  readonly fill?: (empty: V, standIn: StandIn) => void;
 }
+
+/** Follows the letter of a shared object. Such objects get the labels 0, 1, 2 and so on. */
+export const SHARED = "*";
+/** Follows the letter, or `SHARED`, of an object that comes back frozen. */
+export const FROZEN = "!";
+/** With a label, it takes the place of a letter. Its stand-in is empty. */
+export const BACK_REFERENCE = "=";
 
 interface BufferClass {
   readonly prototype: object;
@@ -52,17 +61,19 @@ class KeysAndValues implements IterableIterator<unknown> {
 export const MAP: Kind<Map<unknown, unknown>, unknown[]> = {
   letter: "M",
   itemsOf: (map) => new KeysAndValues(map),
-  revive(items) {
-    const map = new Map<unknown, unknown>();
+  revive: () => new Map(),
+  fill(map, items) {
     for (let at = 0; at < items.length; at += 2) map.set(items[at], items[at + 1]);
-    return map;
   },
 };
 
 export const SET: Kind<Set<unknown>, unknown[]> = {
   letter: "S",
   itemsOf: (set) => set,
-  revive: (items) => new Set(items),
+  revive: () => new Set(),
+  fill(set, items) {
+    for (const item of items) set.add(item);
+  },
 };
 
 export const DATE: Kind<Date, [number]> = {
@@ -116,7 +127,6 @@ export const KINDS: readonly Kind[] = [
   BYTES,
   BUFFER,
 ];
-const BY_LETTER = new Map<string | undefined, Kind>(KINDS.map((it) => [it.letter, it]));
 export const BY_CLASS_NAME: ReadonlyMap<string, Kind> = new Map<string, Kind>(
   Object.entries({ Map: MAP, Set: SET, Date: DATE, Uint8Array: BYTES }),
 );
@@ -143,7 +153,7 @@ export function kindOf(value: unknown): Kind | undefined {
   return hasToJson(value) ? undefined : PLAIN;
 }
 
-export function hasToJson(value: object): boolean {
+function hasToJson(value: object): boolean {
   return typeof (value as { toJSON?: unknown }).toJSON === "function";
 }
 
@@ -152,34 +162,4 @@ function kindInOtherRealm(prototype: object): Kind | undefined {
   const maker = prototype.constructor;
   const isBuiltIn = maker?.prototype === prototype && String(maker).includes("[native code]");
   return isBuiltIn ? BY_CLASS_NAME.get(maker.name) : undefined;
-}
-
-type Fields = Record<string | number, unknown>;
-type Place = readonly [owner: Fields, key: string | number];
-
-/**
- * Replaces the stand-ins in `parsed`. `letters` has one letter for each of its objects and arrays,
- * in the order in which they begin in the text.
- */
-export function revived(parsed: unknown, letters: string): unknown {
-  const root = { parsed };
-  const standIns: (readonly [Place, Kind])[] = [];
-  const pending: Place[] = [[root, "parsed"]];
-  let count = 0;
-  for (let place = pending.pop(); place !== undefined; place = pending.pop()) {
-    const kind = BY_LETTER.get(letters[count++]);
-    const value = place[0][place[1]] as Fields;
-    if (kind === undefined || (kind.itemsOf && !Array.isArray(value)))
-      throw new TypeError(`letter ${count} of its last line does not fit its value`);
-    if (kind !== PLAIN) standIns.push([place, kind]);
-    const keys = Array.isArray(value) ? [...value.keys()] : Object.keys(value);
-    for (const key of keys.reverse()) {
-      if (typeof value[key] === "object" && value[key] !== null) pending.push([value, key]);
-    }
-  }
-  if (count !== letters.length) throw new TypeError("its last line has too many letters");
-  // In reverse order, the keys and values of a Map are revived before the Map takes them.
-  for (const [[owner, key], kind] of standIns.reverse())
-    owner[key] = kind.revive(owner[key] as never);
-  return root.parsed;
 }

@@ -12,8 +12,14 @@
  *
  *   {"due":["tea",[86400000]]}
  *   quorate-values/1 -MD;
+ *
+ * A state with an object in several places gets version 2 of that line, which has back references.
+ *
+ *   {"byId":{"tea":{"cents":5}},"queue":[[]]}
+ *   quorate-values/2 ---*-=0;
  */
-import { revived } from "./json-kinds.ts";
+import { writesCopies } from "./json-copies.ts";
+import { revived } from "./json-reviver.ts";
 import { type Fields, type Gap, JsonWriter, type Level } from "./json-writer.ts";
 import { SnapshotError } from "./state-machine.ts";
 
@@ -25,12 +31,13 @@ const MARK = "\r\t\r\t";
 /** No JSON text contains this. */
 const LAST_LINE = "\nquorate-values/";
 const LAST_LINE_V1 = `${LAST_LINE}1 `;
+export const LAST_LINE_V2: string = `${LAST_LINE}2 `;
 const END = ";";
 
 /**
  * The default snapshot of `state`. Throws TypeError at a part that it cannot keep, such as an
- * instance of a class. You need it only beside a `restore` of your own. It reads `isImmutable` from
- * `this`, so inside a `snapshot` of your own, write `defaultSnapshot.call(machine, state)`.
+ * instance of a class. You need it only beside a `restore` of your own, which must then call
+ * `defaultRestore`.
  * @example
  * ```ts
  * import { defaultRestore, defaultSnapshot } from "quorate/state-machine";
@@ -58,12 +65,16 @@ export function* jsonSnapshotParts(
   allowsStandIns: boolean,
   machine: unknown,
 ): Generator<string> {
-  const isImmutable = machine === undefined ? undefined : Object(machine).isImmutable === true;
-  const writer = new JsonWriter(allowsStandIns, isImmutable);
+  const writer = new JsonWriter({
+    allowsStandIns,
+    keepsIdentity: allowsStandIns && !writesCopies(),
+    isImmutable: Object(machine).isImmutable === true,
+  });
   yield* writer.inventory.paced(writer.parts(state));
-  if (writer.levels.some(({ gaps }) => gaps.size > 0)) yield* gapParts(writer.levels);
-  if (writer.inventory.isPlain) return;
-  yield LAST_LINE_V1;
+  if (writer.levels.some(({ gaps }) => gaps !== undefined)) yield* gapParts(writer.levels);
+  const { isPlain, hasReferences } = writer.inventory;
+  if (isPlain && !hasReferences) return;
+  yield hasReferences ? LAST_LINE_V2 : LAST_LINE_V1;
   yield* writer.inventory.paced(writer.inventory.letters());
   yield END;
 }
@@ -82,12 +93,12 @@ function* gapParts(levels: readonly Level[]): Generator<string> {
 /** Each gap once, with its owners of all levels, numbered as by `objectsIn`. */
 function* takeGaps(levels: readonly Level[]): Generator<Gap> {
   for (const level of levels) {
-    for (const [key, [position, name]] of level.gaps) {
+    for (const [key, [position, name]] of level.gaps ?? []) {
       const owners: number[] = [];
       let above = 0;
       for (const { count, gaps } of levels) {
-        for (const number of gaps.get(key)?.[2] ?? []) owners.push(above + number);
-        gaps.delete(key);
+        for (const number of gaps?.get(key)?.[2] ?? []) owners.push(above + number);
+        gaps?.delete(key);
         above += count;
       }
       yield [position, name, owners];
@@ -99,7 +110,7 @@ function* takeGaps(levels: readonly Level[]): Generator<Gap> {
 export function restoreJson(text: string): unknown {
   const at = text.endsWith(END) ? text.lastIndexOf(LAST_LINE) : -1;
   if (at < 0) return parseWithGaps(text);
-  if (!text.startsWith(LAST_LINE_V1, at))
+  if (!text.startsWith(LAST_LINE_V1, at) && !text.startsWith(LAST_LINE_V2, at))
     throw new SnapshotError("the snapshot is of a later release of quorate");
   const parsed = parseWithGaps(text.slice(0, at));
   try {
@@ -156,7 +167,11 @@ function insertFields(owner: Fields, names: readonly (string | undefined)[]): vo
   }
 }
 
-const ORDINARY = { writable: true, enumerable: true, configurable: true };
+export const ORDINARY: PropertyDescriptor = {
+  writable: true,
+  enumerable: true,
+  configurable: true,
+};
 
 /** The four digits of each ASCII character. */
 const WHITESPACE = Array.from({ length: 128 }, (_, code) =>

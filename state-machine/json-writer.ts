@@ -4,14 +4,25 @@
  * `bench/snapshot.ts`.
  */
 import { validateJson } from "./json.ts";
-import { Inventory, MAX_INSPECTED_FIELDS, OWN_FUNCTIONS, refusal } from "./json-inventory.ts";
+import {
+  Inventory,
+  MAX_INSPECTED_FIELDS,
+  OWN_FUNCTIONS,
+  REFERENCE,
+  refusal,
+} from "./json-inventory.ts";
 import { BY_CLASS_NAME, DATE, type Kind, kindOf, PLAIN } from "./json-kinds.ts";
 
 const PART_CHARS = 1 << 13;
 const NOT_FLAT = PART_CHARS + 1;
 const MAX_SHORT_RUN = 4;
+const MAX_SHORT_TEXT = 16;
+/** An object with more fields is no row of a table, but a table itself. */
+const MAX_ROW_FIELDS = 32;
 /** Deeper than `JSON.stringify` gets on Node's default stack. */
 const MAX_DEPTH = 10_000;
+/** Objects that refer to each other nest as deeply as their longest chain, as in a linked list. */
+const MAX_CHAIN = 1 << 22;
 /** The rows of a table repeat their few names. An object that serves as a Map never does. */
 const MAX_LABELS = 1 << 10;
 /** Matches each text that may need an escape in JSON. */
@@ -28,7 +39,15 @@ export type Gap = readonly [position: number, name: string, owners: number[]];
  */
 export interface Level {
   count: number;
-  readonly gaps: Map<string, Gap>;
+  gaps: Map<string, Gap> | undefined;
+}
+
+interface WriterOptions {
+  readonly allowsStandIns?: boolean;
+  /** Whether an object's later places get back references. If not, they get copies. */
+  readonly keepsIdentity?: boolean;
+  /** The machine's promise. */
+  readonly isImmutable?: boolean;
 }
 
 /** The text that precedes the value of a field. */
@@ -43,6 +62,8 @@ interface Open {
   readonly items: Iterator<unknown> | undefined;
   /** Null for an array or a stand-in. */
   readonly names: readonly string[] | null;
+  /** Those of `names`, if `valuesOf` gives them. */
+  readonly values: readonly unknown[] | undefined;
   readonly length: number;
   /** The position of the field that is being written. -1 before the first field. */
   position: number;
@@ -56,12 +77,14 @@ export class JsonWriter {
   readonly inventory: Inventory;
   readonly #path: Open[] = [];
   readonly #allowsStandIns: boolean;
+  readonly #maxDepth: number;
   readonly #labels = new Map<string, Label>();
 
-  /** `isImmutable` is the machine's promise, or undefined if the machine is not known. */
-  constructor(allowsStandIns = false, isImmutable?: boolean) {
-    this.inventory = new Inventory(isImmutable);
+  constructor(options: WriterOptions = {}) {
+    const { allowsStandIns = false, keepsIdentity = false, isImmutable = false } = options;
+    this.inventory = new Inventory(keepsIdentity, isImmutable);
     this.#allowsStandIns = allowsStandIns;
+    this.#maxDepth = keepsIdentity ? MAX_CHAIN : MAX_DEPTH;
   }
 
   /** Throws TypeError at a part of `value` that it cannot keep, such as a function. */
@@ -86,15 +109,15 @@ export class JsonWriter {
 
   #nextField(open: Open, name: string | undefined): string {
     if (name === undefined) return this.#close("}");
-    const value = open.owner[name];
-    if (open.length > MAX_INSPECTED_FIELDS) this.inventory.checkField(open.number, name);
+    const value = open.values ? open.values[open.position] : open.owner[name];
     if (value === undefined && name in open.owner) {
       this.#noteGap(open.position, name);
       return "";
     }
-    const label = this.#labelOf(name)[open.hasText ? 1 : 0];
+    const { hasText } = open;
     open.hasText = true;
-    return label + this.#begin(value);
+    if (open.length <= MAX_LABELS) return this.#labelOf(name)[hasText ? 1 : 0] + this.#begin(value);
+    return `${hasText ? "," : ""}${quoted(name)}:${this.#begin(value)}`;
   }
 
   /**
@@ -115,16 +138,29 @@ export class JsonWriter {
         break;
       }
       const value = item ? item.value : owner[position];
-      const names = isRecord(value) ? Object.keys(value) : undefined;
-      const chars = names ? charsOfRecord(value, names) : charsOf(value);
-      if (chars >= NOT_FLAT) {
-        const text = names ? this.#open(value, PLAIN, names) : this.#item(open, value);
-        rest = position === 0 ? text : `,${text}`;
+      let text: string;
+      if (!isRecord(value)) {
+        const chars = charsOf(value);
+        if (chars < NOT_FLAT) {
+          run.push(value);
+          left -= chars;
+          continue;
+        }
+        text = this.#item(open, value);
+      } else if (this.inventory.isRepeated(value)) {
+        text = this.#reference(value);
       } else {
-        if (names) this.#list(value, PLAIN, names.length);
-        run.push(value);
-        left -= chars;
+        const names = Object.keys(value);
+        const chars = charsOfRecord(value, names);
+        if (chars < NOT_FLAT) {
+          this.#list(value, PLAIN, names.length);
+          run.push(value);
+          left -= chars;
+          continue;
+        }
+        text = this.#open(value, PLAIN, names);
       }
+      rest = position === 0 ? text : `,${text}`;
     }
     return run.length === 0 ? rest : comma + textOfRun(run) + rest;
   }
@@ -158,11 +194,18 @@ export class JsonWriter {
     if (Object.is(value, -0)) return "-0";
     const kind = kindOf(value);
     if (kind === undefined) return this.#whole(value);
+    if (typeof value === "object" && this.inventory.isRepeated(value as object))
+      return this.#reference(value);
     if (kind === PLAIN || this.#allowsStandIns) return this.#open(value as Fields, kind);
     const advice = "Pass `snapshot: defaultSnapshot`, and let your `restore` call `defaultRestore`";
     throw refusal(
       `${this.#describe(value)}, but your own \`restore\` expects plain JSON. ${advice}`,
     );
+  }
+
+  #reference(value: unknown): string {
+    this.#list(value, PLAIN, REFERENCE);
+    return "[]";
   }
 
   /** `keys` are those of `owner`, if the caller has listed them already. */
@@ -173,31 +216,37 @@ export class JsonWriter {
       this.#list(owner, kind, 0);
       return `[${time}]`;
     }
+    if (kind === PLAIN && isShortList(owner)) {
+      this.#list(owner, kind, owner.length);
+      return `[${textOfRun(owner)}]`;
+    }
     const items = kind.itemsOf?.(owner as never)[Symbol.iterator]();
     // Listing the keys cannot be spread over several parts: even `for in` lists all keys before it
     // gives the first.
     const names = items || Array.isArray(owner) ? null : (keys ?? Object.keys(owner));
     const length = items ? 0 : ((names ?? owner).length as number);
     const number = this.#list(owner, kind, length);
+    if (names && length > MAX_INSPECTED_FIELDS) this.inventory.noteWide(number, names);
     const depth = this.#path.length;
-    // A cycle soon repeats the object at half the depth (Floyd). To wait for `MAX_DEPTH` would
-    // write all that precedes the cycle thousands of times.
-    if (depth === MAX_DEPTH || this.#path[depth >> 1]?.owner === owner)
+    // Among copies, a cycle soon repeats the object at half the depth (Floyd). To wait for
+    // `MAX_DEPTH` would write all that precedes the cycle thousands of times.
+    if (depth === this.#maxDepth || this.#path[depth >> 1]?.owner === owner)
       throw new RangeError("it is nested too deeply, or contains itself");
-    this.#path.push({ owner, number, items, names, length, position: -1, hasText: false });
+    const values = names === null ? undefined : valuesOf(owner, names);
+    this.#path.push({ owner, number, items, names, values, length, position: -1, hasText: false });
     return names === null ? "[" : "{";
   }
 
   /** Counts an object or array at its level, and returns its number in the inventory. */
   #list(value: unknown, kind: Kind, size: number): number {
     const depth = this.#path.length;
-    this.levels[depth] ??= { count: 0, gaps: new Map() };
+    this.levels[depth] ??= { count: 0, gaps: undefined };
     this.levels[depth].count++;
     return this.#addToInventory(value, kind, size);
   }
 
   #addToInventory(value: unknown, kind: Kind, size: number): number {
-    const open = this.#path.at(-1);
+    const open = this.#path[this.#path.length - 1];
     return this.inventory.add(value, kind, open?.number ?? -1, open?.position ?? 0, size);
   }
 
@@ -207,7 +256,7 @@ export class JsonWriter {
       const kept = "plain objects, arrays, Map, Set, Date, bigint and Uint8Array";
       throw refusal(`${this.#describe(value)}. Use ${kept}, or ${OWN_FUNCTIONS}`);
     }
-    this.#addToInventory(value, PLAIN, 0);
+    this.inventory.noteConverted(this.#addToInventory(value, PLAIN, 0));
     return JSON.stringify(value) ?? "null";
   }
 
@@ -217,7 +266,9 @@ export class JsonWriter {
   }
 
   #noteGap(position: number, name: string): void {
-    const { count, gaps } = this.levels[this.#path.length - 1] as Level;
+    const level = this.levels[this.#path.length - 1] as Level;
+    level.gaps ??= new Map();
+    const { count, gaps } = level;
     const key = `${position} ${name}`;
     const gap = gaps.get(key);
     if (gap === undefined) gaps.set(key, [position, name, [count - 1]]);
@@ -227,6 +278,21 @@ export class JsonWriter {
 
 function isRecord(value: unknown): value is Fields {
   return typeof value === "object" && !Array.isArray(value) && kindOf(value) === PLAIN;
+}
+
+/** The values of a row. One call reads them several times as fast as a look-up of each name. */
+function valuesOf(record: Fields, names: readonly string[]): readonly unknown[] | undefined {
+  const values = names.length <= MAX_ROW_FIELDS ? Object.values(record) : undefined;
+  // A getter may have deleted a field.
+  return values?.length === names.length ? values : undefined;
+}
+
+/** Whether `value` is an array of a few flat items, which is written in one step. */
+function isShortList(value: object): value is readonly unknown[] {
+  if (!Array.isArray(value) || value.length > MAX_SHORT_RUN) return false;
+  let chars = 0;
+  for (let at = 0; at < value.length; at++) chars += charsOf(value[at]);
+  return chars < NOT_FLAT;
 }
 
 /** Whether `value` is no text, and JSON writes it as `String` does, without loss. */
@@ -243,8 +309,10 @@ function charsOf(value: unknown): number {
 
 /** About how many characters a flat record takes. At least `NOT_FLAT` for any other record. */
 function charsOfRecord(record: Fields, names: readonly string[]): number {
+  if (names.length > MAX_LABELS) return NOT_FLAT;
   let chars = 3;
-  for (const name of names) {
+  // V8 reads the fields of such a loop without looking up their names.
+  for (const name in record) {
     chars += name.length + 3 + charsOf(record[name]);
     if (chars >= NOT_FLAT) break;
   }
@@ -264,7 +332,17 @@ function textOfRun(run: readonly unknown[]): string {
 }
 
 function quoted(text: string): string {
-  return ESCAPES.test(text) ? JSON.stringify(text) : `"${text}"`;
+  return mayNeedEscape(text) ? JSON.stringify(text) : `"${text}"`;
+}
+
+/** For a short text, a loop is faster than the call of a regular expression. */
+function mayNeedEscape(text: string): boolean {
+  if (text.length > MAX_SHORT_TEXT) return ESCAPES.test(text);
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code < 0x20 || code === 0x22 || code === 0x5c || code >= 0xd800) return true;
+  }
+  return false;
 }
 
 function nameOf(value: unknown): string {

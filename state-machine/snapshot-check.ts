@@ -5,8 +5,10 @@
  * By default the check never calls `restore`, because `restore` may replace things that the running
  * machine uses, such as an index in a module's variable. The check only compares the state with the
  * snapshot's text. So it knows what a restart would get only if `restore` is `JSON.parse`. It
- * refuses a snapshot when the loss is certain, and otherwise reports its doubt.
+ * refuses a snapshot when the loss is certain, or if a filled Map or Set is written as `{}`.
+ * Otherwise it reports its doubt.
  */
+import { UNTIL_UPGRADED, writesCopies } from "./json-copies.ts";
 import { defaultSnapshot, jsonSnapshot, restoreJson } from "./json-snapshot.ts";
 import { ADVICE, isOtherShape, OTHER_SHAPE, roundTrip } from "./round-trip.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
@@ -36,6 +38,10 @@ const SMALL_CHARS = 1 << 18;
 /** Node cannot list more keys of one object without a long pause. */
 const MAX_FIELDS = 100_000;
 
+const KEEP_IDENTITY =
+  "Use `defaultSnapshot` and `defaultRestore`, which keep it. " +
+  "If `apply` changes nothing in place, declare `isImmutable`";
+
 /** The whole source of a function such as `(text) => JSON.parse(text)`, without its spaces. */
 const ONLY_PARSES = /^\w*\(?(\w+)\)?(?:=>)?(?:\{return)?JSON\.parse\(\1\);?\}?$/;
 /** What `String` makes of an object, or of a list of objects. */
@@ -50,7 +56,7 @@ export function assertCheckSnapshots(value: unknown): void {
 /** The check for one machine. Its methods throw TypeError if a snapshot must not be stored. */
 export class SnapshotCheck<S> {
   /** The possible losses that it has found so far. */
-  readonly doubts: Doubt[] = [];
+  doubts: Doubt[] = [];
   readonly isRoundTrip: boolean;
   /** Whether the last round trip failed. A trial never calls `restore`, so it cannot clear this. */
   hasFailedRoundTrip = false;
@@ -73,6 +79,8 @@ export class SnapshotCheck<S> {
   #hasRefused = false;
   /** Whether a look at the state would cause the pause that `snapshotParts` exists to avoid. */
   #isTooWide = false;
+  /** Whether a text of more than `MAX_CHARS` has passed the check. */
+  #hasPassedLong = false;
 
   constructor(
     machine: StateMachine<S, unknown>,
@@ -102,6 +110,10 @@ export class SnapshotCheck<S> {
       this.#roundTrip(state, text);
       return yield text;
     }
+    if (this.#isDefault && !writesCopies()) {
+      this.#endDoubtOfSharing();
+      return yield* parts;
+    }
     if (this.#isTooWide && !this.#hasRefused) return yield* parts;
     const survey = this.#hasRefused ? surveyOf(this.#ownPart(state)) : this.#survey(state);
     const limit = this.#charsToRead(survey);
@@ -111,6 +123,7 @@ export class SnapshotCheck<S> {
       yield part;
     }
     this.#inspect(survey, text);
+    this.#hasPassedLong ||= text !== null && text.length > MAX_CHARS;
     const isInParts = this.#own.snapshotParts !== undefined || this.#isDefault;
     this.#isTooWide = isInParts && survey.mostFields > MAX_FIELDS;
   }
@@ -140,7 +153,12 @@ export class SnapshotCheck<S> {
     if (split !== undefined) this.#doubtSharing(split);
   }
 
-  /** The default throws at all that it cannot keep, except a shared object in plain JSON. */
+  /** The default snapshot no longer has to write copies. */
+  #endDoubtOfSharing(): void {
+    this.doubts = this.doubts.filter(({ kind }) => kind !== "shared-object");
+  }
+
+  /** The default throws at all that it cannot keep, unless it has to write copies. */
   get #isDefault(): boolean {
     const { snapshot, restore } = this.#own;
     if (snapshot === jsonSnapshot) return restore === restoreJson;
@@ -167,7 +185,13 @@ export class SnapshotCheck<S> {
   /** The longest snapshot of this state that is worth keeping in memory and parsing. */
   #charsToRead({ hasFilledCollection, hasTypeBeyondJson, shared }: Survey): number {
     if (this.#isDefault) return 0;
-    if (!this.#restoreOnlyParses) return hasFilledCollection ? MAX_CHARS : SMALL_CHARS;
+    if (!this.#restoreOnlyParses) {
+      if (!hasFilledCollection) return SMALL_CHARS;
+      // Neither growth nor a restart may let a refused snapshot pass.
+      const isInOnePiece = this.#own.snapshotParts === undefined;
+      const readsAll = this.#hasRefused || (isInOnePiece && !this.#hasPassedLong);
+      return readsAll ? Number.POSITIVE_INFINITY : MAX_CHARS;
+    }
     const expectsLoss =
       hasFilledCollection ||
       (hasTypeBeyondJson && !this.#hasDoubt("lossy-snapshot")) ||
@@ -185,7 +209,8 @@ export class SnapshotCheck<S> {
 
   #lookForLoss(survey: Survey, whole: string | null): void {
     if (this.#isDefault) {
-      if (survey.shared) this.#doubtSharing(splitText(...survey.shared));
+      if (!writesCopies()) this.#endDoubtOfSharing();
+      else if (survey.shared) this.#doubtSharing(splitText(...survey.shared));
       return;
     }
     const text = whole === null ? undefined : this.#ownText(whole);
@@ -200,7 +225,7 @@ export class SnapshotCheck<S> {
     const dropped = droppedIn(survey, parsed(text));
     if (dropped === undefined) return;
     const ifCache = "If it is a cache that `restore` rebuilds, leave it out of the text";
-    this.#doubt("lossy-snapshot", `may lose data: ${writtenEmpty(dropped)}. ${ADVICE}. ${ifCache}`);
+    throw new TypeError(`${writtenEmpty(dropped)}. ${ADVICE}. ${ifCache}`);
   }
 
   /** `restored` is exactly what `restore` would return; undefined if `restore` would throw. */
@@ -240,10 +265,8 @@ export class SnapshotCheck<S> {
 
   #doubtSharing(split: string): void {
     if (!this.#mindsSharing) return;
-    const text =
-      `may lose changes after a restart: ${split}, and a snapshot makes two of it. ` +
-      "Keep it in one place, and refer to it by an id. " +
-      "If `apply` changes nothing in place, declare `isImmutable`";
+    const what = `may lose changes after a restart: ${split}, and a snapshot makes two of it`;
+    const text = `${what}. ${this.#isDefault ? UNTIL_UPGRADED : KEEP_IDENTITY}`;
     this.#doubt("shared-object", text);
   }
 

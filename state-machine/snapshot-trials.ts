@@ -3,7 +3,9 @@
  * production. While its state is small, a server therefore makes a trial snapshot after each batch
  * of commands, checks it, and drops it. A trial never calls `restore`.
  */
+
 import type { LogIndex } from "../kernel/types.ts";
+import { withCopies } from "./json-copies.ts";
 import type { SnapshotCheck } from "./snapshot-check.ts";
 
 /** Trials take this share of the server's time. Unused time is saved, up to the burst. */
@@ -20,6 +22,12 @@ export interface TrialHost<S> {
   readonly assertStorable?: (text: string) => void;
   /** Starts a stopwatch. The returned function reads it, in milliseconds. */
   readonly stopwatch: () => () => number;
+}
+
+/** The servers that may get a snapshot. */
+export interface Readers {
+  /** Whether one of them needs the copies of `json-copies.ts`. */
+  readonly hasOlderMember: boolean;
 }
 
 export class SnapshotTrials<S> {
@@ -41,13 +49,20 @@ export class SnapshotTrials<S> {
    * Makes a trial if one is due. Returns what it threw, null if the state has a good snapshot, and
    * undefined if there is no news.
    */
-  run(index: LogIndex, state: S, now: number): { readonly error: unknown } | null | undefined {
+  run(
+    index: LogIndex,
+    state: S,
+    now: number,
+    cluster: Readers,
+  ): { readonly error: unknown } | null | undefined {
     const { check } = this;
     const hasTime = this.#paidAt - now < BURST_MS / SHARE;
     if (!check.isSmall || index === this.#tried || !hasTime) return undefined;
     const elapsed = this.#host.stopwatch();
     try {
-      const text = check.tryOut(state, this.#host.partsOf);
+      const text = withCopies(cluster.hasOlderMember, () =>
+        check.tryOut(state, this.#host.partsOf),
+      );
       if (text !== null) this.#host.assertStorable?.(text);
       this.#tried = index;
       return check.isSmall && !check.hasFailedRoundTrip ? null : undefined;

@@ -65,8 +65,8 @@ export interface StateMachine<S, R> {
 
 /**
  * The machine `M` without functions for snapshots. It gets the default snapshot, which keeps plain
- * objects, arrays, Map, Set, Date, bigint, Uint8Array and all numbers. It keeps no classes, and no
- * identity: let each object be in one place of the state.
+ * objects, arrays, Map, Set, Date, bigint, Uint8Array and all numbers. It keeps shared objects and
+ * cycles, but no classes.
  */
 export type WithoutSnapshots<M> = Omit<M, SnapshotMember> & {
   readonly [K in keyof M & SnapshotMember]?: M[K] & NeedsBoth;

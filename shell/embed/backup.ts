@@ -2,6 +2,7 @@
  * Backups of an embedded server. Each function takes the options of `startServer`, and reads only
  * those that it names. They are no methods of a server, so that its mocks need none of them.
  */
+
 import * as Effect from "effect/Effect";
 import { textMachineOf } from "../../state-machine/command-codec.ts";
 import {
@@ -12,6 +13,7 @@ import {
   type StoredMachine,
   snapshotParts,
 } from "../../state-machine/index.ts";
+import { fieldsToRecord } from "../../state-machine/initial-fields.ts";
 import { isImpure } from "../../state-machine/purity.ts";
 import { assertCheckSnapshots, SnapshotCheck } from "../../state-machine/snapshot-check.ts";
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
@@ -27,7 +29,7 @@ import { settingsOf } from "../outcomes/replica-state.ts";
 import { isInitial } from "../outcomes/state-copies.ts";
 import { tagged, tagOfMessage } from "../participation/codes.ts";
 import { type Replayed, replay, replayLog } from "../replica/replay.ts";
-import { preambleOf, restored, splitPreamble } from "../replica/snapshot-contents.ts";
+import { preambleOf, restored, restorerOf, splitPreamble } from "../replica/snapshot-contents.ts";
 import {
   type OpenedImage,
   ownerName,
@@ -84,11 +86,22 @@ function rethrown(where: string, what: string): (error: unknown) => never {
   };
 }
 
+/** Even the first part is made only when it is read, and so in the form that `Pin` chooses. */
+function* lazyParts<S>(machine: StateMachine<S, unknown>, state: S): Generator<string> {
+  yield* snapshotParts(machine, state);
+}
+
 /** Streams the parts of a snapshot to `file`. If making them throws, no file is left. */
-async function save(
+async function save<S>(
   file: string,
   cluster: string,
-  { ledger: { version }, snapshot }: Pick<Replayed<unknown>, "ledger" | "snapshot">,
+  machine: StateMachine<S, unknown>,
+  {
+    state,
+    fields,
+    ledger,
+    snapshot,
+  }: Pick<Replayed<S>, "state" | "fields" | "ledger" | "snapshot">,
   makeParts: () => Iterable<string>,
   onNoSnapshot: (error: unknown) => void = () => {},
 ): Promise<Omit<BackupSummary, "failedCommands">> {
@@ -102,7 +115,9 @@ async function save(
       }
     });
   const parts = calling(makeParts);
-  const encoder = new SnapshotEncoder(parts, preambleOf({ ...emptyLedger, version }));
+  const names = fieldsToRecord(machine, state, fields);
+  const rules = { ...emptyLedger, version: ledger.version };
+  const encoder = new SnapshotEncoder(parts, preambleOf(rules, undefined, { fields: names }));
   const chunks = encoder.chunks();
   const next = (): Uint8Array | undefined => calling(() => chunks.next().value);
   const all = async function* (): AsyncGenerator<Uint8Array> {
@@ -147,10 +162,11 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
   ): Promise<BackupSummary> => {
     const { appliedIndex, term, configuration, machineVersion: version = 0 } = server.status();
     const snapshot = { lastIndex: appliedIndex, lastTerm: term, configuration };
-    const at = { state: server.stale(), ledger: { ...emptyLedger, version }, snapshot };
+    const fields = internals.get(server.read)?.fields();
+    const at = { state: server.stale(), fields, ledger: { ...emptyLedger, version }, snapshot };
     const saved = isStoredMachine(machine)
       ? saveImage(file, cluster, machine, at).catch(rethrown(file, "the machine gives no image"))
-      : save(file, cluster, at, () => pin(snapshotParts(machine, at.state)), onNoSnapshot);
+      : save(file, cluster, machine, at, () => pin(lazyParts(machine, at.state)), onNoSnapshot);
     return { ...(await saved), failedCommands: 0 };
   };
   const check =
@@ -246,7 +262,7 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
     );
   const failedCommands = failures.length + replayed.recorded;
   return {
-    ...(await save(file, cluster, replayed, () => [text])),
+    ...(await save(file, cluster, machine, replayed, () => [text])),
     failedCommands,
     ...(warnings && { warnings }),
   };
@@ -453,7 +469,7 @@ function misreadsSnapshot<S, R>(
   { durable, data }: Pick<Stored, "durable" | "data">,
 ): boolean {
   if (data === null) return false;
-  const { state } = restored(machine, durable.snapshot, data);
+  const state = restorerOf(machine, durable.snapshot, data)("as-written").state;
   const again = (): Buffer => Buffer.from([...snapshotParts(machine, state)].join(""));
   if (histogramOf(again()) === histogramOf(data.subarray(splitPreamble(data).start))) return false;
   // A snapshot that contains the time or a random id is never the same twice.

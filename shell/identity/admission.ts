@@ -270,7 +270,11 @@ function detectDataLoss(known: StoredIdentity, id: ServerId, data: DataIdentity)
 function withMark(known: StoredIdentity, id: ServerId, data: DataIdentity): StoredIdentity {
   const mark = valueFor(known.peers, id);
   const isHigher = mark?.directory !== data.directory || data.writes > mark.writes;
-  return isHigher && hasWritten(data) ? { ...known, peers: { ...known.peers, [id]: data } } : known;
+  if (isHigher && hasWritten(data)) return { ...known, peers: { ...known.peers, [id]: data } };
+  // An upgrade or a rollback of the peer need not raise its count of writes.
+  const { readsReferences = false } = data;
+  if (mark === undefined || readsReferences === (mark.readsReferences ?? false)) return known;
+  return { ...known, peers: { ...known.peers, [id]: { ...mark, readsReferences } } };
 }
 
 /** Why this server does not participate, and the ways out; null if it does. */

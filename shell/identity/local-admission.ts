@@ -21,6 +21,7 @@ export class LocalAdmission implements Admission {
   readonly awaits = undefined;
   readonly whyUnchecked = null;
   readonly removedAt = undefined;
+  readonly hasOlderMember = false;
   readonly movedTo = undefined;
   readonly boundIds: readonly ServerId[] = [];
   readonly records: IdentityRecords = {

@@ -50,6 +50,8 @@ export interface Admission extends PeerAdmission {
   readonly whyUnchecked: string | null;
   /** The index at which a peer says that this server was removed; undefined if none has. */
   readonly removedAt: LogIndex | undefined;
+  /** Whether a member ran 0.10.0 when this server last met it, even before a restart. */
+  readonly hasOlderMember: boolean;
 
   /** Calls `note` with each reason to limit this server's participation, now and at each change. */
   reportTo(note: (fact: Fact) => void): void;

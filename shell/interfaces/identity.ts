@@ -23,6 +23,8 @@ export interface DataIdentity {
   readonly writes: number;
   /** The runs just before this one, oldest first. Absent if this run could not be recorded. */
   readonly earlier?: readonly RunStart[];
+  /** Its release reads snapshots with back references. 0.10.0 neither sends nor stores this. */
+  readonly readsReferences?: boolean;
 }
 
 /** What a cluster has agreed on, at its bootstrap or in its log. It only grows. */

@@ -21,6 +21,11 @@ export interface Restored<S> {
   readonly state: S;
   readonly ledger: Ledger;
   /**
+   * The top-level fields that came from the `initial` of this release or another, as of the last
+   * restore. If absent, they are just those of this release's `initial`.
+   */
+  readonly fields?: readonly string[] | undefined;
+  /**
    * If present, the commands after this index, up to `index`, have succeeded but had no verdict yet
    * when this state was taken.
    */
@@ -81,7 +86,7 @@ export function applyEntry<S, R>(
   if (index !== before.index + 1) {
     throw new Error(`entry ${index} cannot be applied after entry ${before.index}`);
   }
-  const at = { index, term, state: before.state, ledger: before.ledger };
+  const at = { index, term, state: before.state, ledger: before.ledger, fields: before.fields };
   if (payload.kind !== "command") return { at };
   if (!isReserved(payload.command)) return applyCommand(machine, at, payload.command);
   const record = recordOf(payload.command);
@@ -125,7 +130,7 @@ export function applyCommand<S, R>(
   at: Restored<S>,
   command: string,
 ): Step<S, R> {
-  const { index, term, ledger } = at;
+  const { index, term, ledger, fields } = at;
   try {
     const applied = machine.apply(at.state, command, index, ledger.version);
     const error = validateResult(applied);
@@ -134,7 +139,7 @@ export function applyCommand<S, R>(
     const { state, response } = applied;
     // An unhandled rejection must not end the process.
     silenceIfPromise(response);
-    return { at: { index, term, state, ledger }, outcome: { failure: null, response } };
+    return { at: { index, term, state, ledger, fields }, outcome: { failure: null, response } };
   } catch (error) {
     const message = `the state machine threw at entry ${index}: ${messageOf(error)}`;
     if (isLocal(error)) throw new Error(message, { cause: error });

@@ -6,6 +6,7 @@
 
 import { inspect, isDeepStrictEqual } from "node:util";
 import { type StateMachine, snapshotParts } from "../../state-machine/index.ts";
+import { initialFieldsOf } from "../../state-machine/initial-fields.ts";
 import { isCollection, isObject } from "../../state-machine/state-parts.ts";
 import { convertedFrom, innerMachines } from "../../state-machine/wrapped-initial.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
@@ -119,6 +120,8 @@ function hasFieldsOf(copy: unknown, original: unknown, seen = new Set<object>())
  */
 export function takeInitial<S, R>(machine: StateMachine<S, R>, mayShare = false): S {
   const { initial, isImmutable } = machine;
+  // This is the last moment at which `initial` is certain to have its own fields.
+  initialFieldsOf(machine);
   if (isImmutable === true) return initial;
   // Each server may have wrapped the same machine anew.
   const inner = innerMachines.get(initial as object);

@@ -24,6 +24,7 @@ interface Counts {
 
 export interface Replayed<S> extends Readonly<Counts> {
   readonly state: S;
+  readonly fields?: Restored<S>["fields"];
   /** What the records have fixed at the end. */
   readonly ledger: Ledger;
   /** The end of the log, with the configuration in force there. */

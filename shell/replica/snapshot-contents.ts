@@ -2,11 +2,16 @@
  * The bytes of a snapshot. Version 1 is the machine's text in UTF-8. Version 2 has a line with the
  * ledger before it. That line begins with a byte that UTF-8 lacks, so no text is taken for it.
  * Version 3 is the same with `ImageInfo.ahead`, and version 4 with sessions. From version 2 on, the
- * line may also have the notes of `snapshot-notes.ts`.
+ * line may also have the notes of `snapshot-notes.ts`, and the names of `initial-fields.ts`.
  */
 
 import type { LogIndex, Snapshot } from "../../kernel/index.ts";
 import { SnapshotError, type StateMachine } from "../../state-machine/index.ts";
+import {
+  fieldsToRecord,
+  initialFieldsOf,
+  withNewFields,
+} from "../../state-machine/initial-fields.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import { haltText, type Restored, versionShortfall } from "../outcomes/apply-entry.ts";
@@ -37,10 +42,15 @@ function nameOf({ ledger, image }: Preamble): string {
   return `quorate-state/${ledger.sessions ? 4 : image?.ahead ? 3 : 2} `;
 }
 
-interface Preamble {
+/** What the first line says beside the text of a machine in memory. 0.10.0 skips it. */
+interface Additions {
+  readonly notes?: unknown;
+  readonly fields?: readonly string[] | undefined;
+}
+
+interface Preamble extends Additions {
   readonly ledger: Ledger;
   readonly image?: ImageInfo | undefined;
-  readonly notes?: unknown;
 }
 
 /**
@@ -51,11 +61,21 @@ function sumOf(said: object): string {
   return checksumOf(JSON.stringify(said));
 }
 
+/** The bytes that precede the text of `at.state`. */
+export function preambleFor<S>(
+  machine: StateMachine<S, unknown>,
+  { state, ledger, fields }: Pick<Restored<S>, "state" | "ledger" | "fields">,
+): Uint8Array {
+  const notes = notesOf(machine)?.write(state);
+  return preambleOf(ledger, undefined, { notes, fields: fieldsToRecord(machine, state, fields) });
+}
+
 /** The bytes that precede the machine's. */
-export function preambleOf(ledger: Ledger, image?: ImageInfo, notes?: unknown): Uint8Array {
+export function preambleOf(ledger: Ledger, image?: ImageInfo, more: Additions = {}): Uint8Array {
   const { isInSnapshots, version, sessions } = ledger;
-  if (!isInSnapshots && version === 0 && !image && !sessions) return new Uint8Array();
-  const said = { ...ledger, sessions: sessions && numbersOf(sessions), image, notes };
+  if (!isInSnapshots && version === 0 && !image && !sessions && !more.fields)
+    return new Uint8Array();
+  const said = { ...ledger, sessions: sessions && numbersOf(sessions), image, ...more };
   const json = JSON.stringify(image ? { ...said, sum: sumOf(said) } : said);
   const bytes = new TextEncoder().encode(` ${nameOf({ ledger, image })}${json}\n`);
   return bytes.fill(MARK, 0, 1);
@@ -86,14 +106,15 @@ export function restored<S, R>(
 
 /**
  * Checks a snapshot's bytes as far as that is possible without the machine's `restore`, and throws
- * `SnapshotError` if they are invalid. The returned function calls `restore`.
+ * `SnapshotError` if they are invalid. The returned function calls `restore`. With `as-written`, it
+ * adds no field that is new in `initial`.
  */
 export function restorerOf<S, R>(
   machine: StateMachine<S, R>,
   { lastIndex, lastTerm }: Snapshot,
   data: Uint8Array,
-): () => Restored<S> {
-  const { ledger, image, notes, start } = splitPreamble(data);
+): (form?: "as-written") => Restored<S> {
+  const { ledger, image, notes, fields: recorded, start } = splitPreamble(data);
   if (image) throw new SnapshotError("it is of a stored machine, not one in memory");
   assertVersion(versionOf(machine), ledger);
   const text = textOf(data.subarray(start));
@@ -102,10 +123,13 @@ export function restorerOf<S, R>(
   if (ledger.judge?.hasSessions && lacksSessions && text.startsWith('{"maxSessions":')) {
     throw new SnapshotError("it was written for a machine with sessions, and this one has none");
   }
-  return () => {
-    const bare = machine.restore(text);
+  return (form) => {
+    const written = machine.restore(text);
+    const bare = form ? written : withNewFields(machine, written, recorded);
     const state = notesOf(machine)?.read(bare, notes) ?? bare;
-    return { index: lastIndex, term: lastTerm, state, ledger };
+    const fields = fieldsToRecord(machine, state, recorded);
+    const hasOthers = fields.length > initialFieldsOf(machine).length;
+    return { index: lastIndex, term: lastTerm, state, ledger, ...(hasOthers && { fields }) };
   };
 }
 
@@ -113,11 +137,13 @@ function parsed(line: string): Preamble {
   try {
     const { sum, ...said } = JSON.parse(line.slice(line.indexOf(" "))) as Record<string, unknown>;
     type Said = Omit<Preamble, "ledger"> & { readonly sessions?: number[] };
-    const { image, sessions, notes, ...rules } = said as Said;
+    const { image, sessions, notes, fields, ...rules } = said as Said;
     const ledger = sessions === undefined ? rules : { ...rules, sessions: sessionsOf(sessions) };
     const isWhole = (sum ?? image) === undefined || sum === sumOf(said);
-    if (isLedger(ledger) && line.startsWith(nameOf({ ledger, image })) && isWhole)
-      return { ledger, ...(image && { image }), ...(notes !== undefined && { notes }) };
+    const hasNames = fields === undefined || fields.every((it) => typeof it === "string");
+    const more = { ...(notes !== undefined && { notes }), ...(fields && { fields }) };
+    if (isLedger(ledger) && line.startsWith(nameOf({ ledger, image })) && isWhole && hasNames)
+      return { ledger, ...(image && { image }), ...more };
   } catch {
     // Refused below.
   }

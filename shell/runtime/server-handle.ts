@@ -61,6 +61,7 @@ export function serverOf<S, R>(
           answer(Effect.runSyncExit(Effect.map(outcome, () => use((it) => driver.pin(it)))));
         return { kind: "read", answer: used };
       }),
+    fields: () => driver.machineFields,
     checksRoundTrip: driver.checksRoundTrip,
     snapshotFailed: (error) => driver.snapshotFailed(error),
     ...endings,

@@ -60,9 +60,12 @@ export class PeerReleases {
 /** Without these fields in a hello or a welcome, 0.10.0 would send no reports, pings or blocks. */
 export const GREETING_FIELDS: object = { reports: true, pongs: true, blocks: true };
 
-/** Without this field, 0.10.0 would let no name return. */
+/**
+ * Without `takesLaterIds`, 0.10.0 would let no name return. Without `readsReferences`, a peer would
+ * write its snapshots for 0.10.0.
+ */
 export function credentialsToSend({ data, identity }: Credentials): object {
-  return { data: { ...data, takesLaterIds: true }, identity };
+  return { data: { ...data, takesLaterIds: true, readsReferences: true }, identity };
 }
 
 /**

@@ -32,6 +32,7 @@ const Data = Schema.Struct({
   writes: Count,
   earlier: Schema.optionalKey(Runs),
   takesLaterIds: Schema.optionalKey(Schema.Boolean),
+  readsReferences: Schema.optionalKey(Schema.Boolean),
 });
 
 const credentials = {

@@ -7,6 +7,7 @@ import type { Logger } from "../../shell/interfaces/log.ts";
 import { OutcomeUnknown } from "../../shell/interfaces/server.ts";
 import { copyOfResponse } from "../../shell/outcomes/response-copy.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
+import { byValue } from "../../state-machine/snapshot-value.ts";
 import { textFormOf } from "../encoded-commands.ts";
 import { callText } from "./answers.ts";
 import { Calls, currentContext } from "./calls.ts";
@@ -157,7 +158,7 @@ export class Servers {
     return running.map((server) => {
       const { machine } = textFormOf((this.#slot(server.id).life as Running).machine);
       const partsOf = this.#digest || ((state: unknown) => snapshotParts(machine, state));
-      return { server, textOf: (state) => [...partsOf(state)].join("") };
+      return { server, textOf: (state) => byValue([...partsOf(state)].join("")) };
     });
   }
 

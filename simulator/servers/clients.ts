@@ -1,7 +1,9 @@
 /** Connects the clients of a plan to the servers, and keeps their history. */
+
 import * as Effect from "effect/Effect";
 import type { RequestError } from "../../shell/index.ts";
 import type { SessionResponse } from "../../state-machine/index.ts";
+import { byValue } from "../../state-machine/snapshot-value.ts";
 import { Client, type ClientEnvironment, type Operation } from "../client.ts";
 import { shown } from "../format.ts";
 import type { Settled } from "../world/guest.ts";
@@ -65,7 +67,7 @@ export class Clients {
         }
         return true;
       },
-      textOf: (_, state) => site.latest.snapshot(state),
+      textOf: (_, state) => byValue(site.latest.snapshot(state)),
       begins: (operation) => this.operations.push(operation),
       answered: (operation) => this.#answered(operation),
       retries: () => stage.count("requests sent again"),

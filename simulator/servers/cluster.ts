@@ -2,9 +2,11 @@
  * What the servers of one cluster share: their program, their network, and the history that they
  * must agree on. A run has more than one for a restore, or for copies of disks.
  */
+
 import type { Configuration, LogIndex, ServerId } from "../../kernel/index.ts";
 import { checksumOf } from "../../shell/interfaces/checksum.ts";
 import { withNames } from "../../shell/participation/names.ts";
+import { byValue } from "../../state-machine/snapshot-value.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Machine, MachineChecker } from "../machine-checker.ts";
 import { Network } from "../world/network.ts";
@@ -73,7 +75,8 @@ export abstract class Cluster {
     this.version = versionOf(this.latest) + Number(program.raisesVersion);
     this.network = new Network(stage.injector);
     this.log = new CommittedLog(stage, founders, origin?.index ?? 0, program.maxSessions);
-    const view = { state: this.latest.initial, text: this.latest.snapshot(this.latest.initial) };
+    const { initial } = this.latest;
+    const view = { state: initial, text: byValue(this.latest.snapshot(initial)) };
     const first = origin?.state ?? { last: 0, scratches: 0, view };
     this.machines = new MachineWatch(stage, this.log, program, first);
     this.names = [...founders];

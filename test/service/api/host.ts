@@ -108,6 +108,7 @@ export function stub({
     whyNot,
     subscribe: () => ({ next: async () => null, close: () => {} }),
     whileRead: () => never,
+    fields: () => undefined,
     checksRoundTrip: false,
     snapshotFailed() {},
     drain: Effect.void,

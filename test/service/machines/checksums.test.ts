@@ -21,7 +21,7 @@ const kindOf = (state: State, text: string): string => machine.apply(state, text
 const notesIn = (state: State): unknown => notesOf(machine)?.write(state);
 
 function fromSnapshot(state: State, notes: unknown): State {
-  const preamble = preambleOf({ ...emptyLedger, isInSnapshots: true }, undefined, notes);
+  const preamble = preambleOf({ ...emptyLedger, isInSnapshots: true }, undefined, { notes });
   const data = Buffer.concat([preamble, Buffer.from(machine.snapshot(state))]);
   const snapshot = { lastIndex: 1, lastTerm: 1, configuration: noConfiguration };
   return restored(machine, snapshot, data).state;
