@@ -42,6 +42,7 @@ function withOuterIndex(): StateMachine<Fields, number> {
       state.cache?.set(command, 1);
       return { state, response: ++index.count };
     },
+    snapshot: ({ count }) => JSON.stringify({ count }),
     restore(text) {
       index = { ...JSON.parse(text), cache: new Map() };
       return index;
@@ -51,6 +52,8 @@ function withOuterIndex(): StateMachine<Fields, number> {
 
 describe("snapshots", () => {
   const withCache = (text: string) => ({ ...JSON.parse(text), cache: new Map() });
+  const withoutMaps = (state: Fields) =>
+    JSON.stringify(state, (_, it) => (it instanceof Map ? undefined : it));
   const validating = (text: string) => {
     expect(JSON.parse(text).value ?? {}).toEqual({});
     return withCache(text);
@@ -61,30 +64,36 @@ describe("snapshots", () => {
     return JSON.stringify({ ...state, time });
   };
   it.each([
-    ["a cache, and a `restore` that validates", keeping(() => ({}), { restore: validating })],
+    [
+      "a cache, and a `restore` that validates",
+      keeping(() => ({}), { snapshot: withoutMaps, restore: validating }),
+    ],
     [
       "a cache beside the text {}",
       keeping(() => [{ name: "{}", cache: aMap() }], {
-        restore: (text) => JSON.parse(text, (key, it) => (key === "cache" ? new Map() : it)),
+        snapshot: withoutMaps,
+        restore: withCache,
       }),
     ],
     [
       "a cache that they leave out by its type",
       keeping(() => 0, {
-        snapshot: (state) => JSON.stringify(state, (_, it) => (it instanceof Map ? undefined : it)),
+        snapshot: withoutMaps,
         restore: (text) => ({ cache: new Map(), ...JSON.parse(text) }),
       }),
     ],
     ["a time whose length varies", keeping(() => 0, { snapshot: withTime })],
     ["a Map that they keep", keeping(aMap, whole)],
-    ["a cache that JSON empties", keeping(() => ({}), { restore: withCache })],
     [
       "a cache that they leave out",
       keeping(() => 0, { snapshot: ({ count }) => JSON.stringify({ count }), restore: withCache }),
     ],
     [
       "caches in a list",
-      keeping(() => [aMap()], { restore: (text) => ({ ...JSON.parse(text), value: [new Map()] }) }),
+      keeping(() => [aMap()], {
+        snapshot: withoutMaps,
+        restore: (text) => ({ ...JSON.parse(text), value: [new Map()] }),
+      }),
     ],
     ["a method named `command`", keeping(() => 0, { command() {} } as object)],
     ["a `restore` that sets an outer variable", withOuterIndex()],
@@ -110,7 +119,7 @@ describe("snapshots", () => {
 
   it.each([
     ["must keep its whole log: `snapshot` writes a Map at .value as {}", aMap, {}],
-    ["may lose data: `snapshot` writes a Map at .cache as {}", aMap, { restore: withCache }],
+    ["keep its whole log: `snapshot` writes a Map at .cache as {}", aMap, { restore: withCache }],
     ["a Date at .value is a string now", () => new Date(5), {}],
     ["NaN at .value is null now", () => NaN, {}],
   ])("raise an alarm at the first command that shows it: %s", async (why, value, own) => {
@@ -129,13 +138,6 @@ describe("snapshots", () => {
     return { ...state, value: new Map(Object.entries(state.value ?? {})) };
   };
   it.each([
-    ["a Map at .value is empty now", aMap, { restore: rebuilt }],
-    ["Map at .value is empty now", () => Object.freeze(aMap()), { restore: rebuilt }],
-    [
-      ".value is empty now",
-      aMap,
-      { snapshot: (state: Fields) => JSON.stringify(structuredClone(state)), restore: rebuilt },
-    ],
     [
       "at .value is empty now",
       aMap,
@@ -156,6 +158,21 @@ describe("snapshots", () => {
     ["`snapshot` writes a Map at .value as {}", aMap],
     ["BigInt", () => 1n],
   ])("are refused at a certain loss: %s", (why, value) => keepsItsLog(why, value, {}, true));
+
+  it.each([
+    ["a Map", aMap, {}],
+    ["a frozen Map", () => Object.freeze(aMap()), {}],
+    ["a cloned Map", aMap, { snapshot: (it: Fields) => JSON.stringify(structuredClone(it)) }],
+  ])("are refused if %s is written as {}, whatever `restore` does", (_, value, own) =>
+    keepsItsLog("a Map at .value as {}", value, { ...own, restore: rebuilt }, true),
+  );
+
+  it("raise only an alarm at the start, if `restore` fills a Map of `initial` again", async () => {
+    const restore = (text: string) => ({ ...JSON.parse(text), cache: aMap() });
+    const machine = keeping(() => 0, { initial: { count: 0, cache: aMap() }, restore });
+    const server = await new Cluster(machine).found(["a"]);
+    expect(server.status().alarms).toEqual([expect.stringContaining("leave it out")]);
+  });
 
   async function keepsItsLog(
     why: string,

@@ -1,4 +1,5 @@
 /** The default snapshot keeps a state exactly, or refuses it. */
+
 import { inspect } from "node:util";
 import { runInNewContext } from "node:vm";
 import * as fc from "fast-check";
@@ -17,6 +18,7 @@ import {
   typedMachine,
   withSessions,
 } from "../../state-machine/index.ts";
+import { partsWithCopies, withCopies } from "../../state-machine/json-copies.ts";
 import { SnapshotCheck } from "../../state-machine/snapshot-check.ts";
 import { SEED } from "../tools/seed.ts";
 
@@ -26,7 +28,7 @@ const again = (state: unknown) => defaultRestore(defaultSnapshot(state));
 const apply = (state: unknown) => ({ state, response: null });
 const options = { command: z.null(), initial: null as unknown, apply };
 
-describe("random states", () => {
+describe("random states, for a member of 0.10.0", () => {
   const NAMES = ["b", "a", "", "7", "0", "__proto__", "toJSON", "constructor", "ä😀\ud800\n"];
   const LEAVES = [
     ...[undefined, null, true, -0, 1.5, 1e21, Number.NaN, Infinity, -Infinity, 0n, -(2n ** 70n)],
@@ -82,7 +84,9 @@ describe("random states", () => {
   it.each([false, true])(
     "come back equal, unless identity matters (immutable: %s)",
     (isImmutable) => {
-      const machine = { isImmutable, snapshot: defaultSnapshot };
+      const snapshot = (state: unknown) =>
+        withCopies(true, () => defaultSnapshot.call({ isImmutable }, state));
+      const machine = { snapshot };
       const seen = { plain: 0, kept: 0, constantTwice: 0, refused: 0 };
       const property = fc.property(graphs, (nodes) => {
         const state = build(nodes);
@@ -126,7 +130,7 @@ describe("version 1 of the form", () => {
   });
 
   it.each([
-    ["/1", "/2"],
+    ["/1", "/3"],
     ["O;", "O"],
     ["O;", ";"],
     ["O;", "O-;"],
@@ -157,16 +161,21 @@ it.each<[string, unknown]>([
     'state.byId.get("a") and state.queue[0] are one',
     { byId: new Map([["a", order]]), queue: [order] },
   ],
-  ["by an id, store a deep copy from `structuredClone`, or write your own", [1n, order, order]],
+  ["once no member runs quorate 0.10.0", [1n, order, order]],
   ["state[9] and state[10] are one", [...Array.from({ length: 9 }, () => ({})), order, order, 1n]],
   ["state[1].tags and state[2].tags are one", [1n, shallow, shallow]],
   ["state[0].keys()[0] and state[1] are one", [new Map([[frozen, 1]]), frozen]],
   ["state[0] and state[1].values()[0] are one", [frozen, new Set([frozen])]],
-  ["finds an object by its identity", [date, new Set([date])]],
-  ["`defaultSnapshot.call(machine, state)`", [1n, order, order]],
+  ["state[0] and state[1].values()[0] are one", [date, new Set([date])]],
+  ["state and state.get(1).cycle are one", cycle],
+])("a refusal for a member of 0.10.0 says: %s", (said, state) => {
+  expect(() => withCopies(true, () => defaultSnapshot(state))).toThrow(said);
+  expect(again(state)).toEqual(state);
+});
+
+it.each<[string, unknown]>([
   ["an instance of a Map that is not the built-in one", runInNewContext("new (class Map {})()")],
   ["the added field `set`", Object.freeze(Object.assign(new Map(), { set() {} }))],
-  ["state and state.get(1).cycle are one", cycle],
   ["state[1] and state[0] share their bytes", [bytes.subarray(3), bytes.subarray(0, 4)]],
   ["state.get(1) is an instance of Job", new Map([[1, new (class Job {})()]])],
   ["is an instance of Cache", new (class Cache extends Map {})()],
@@ -233,7 +242,7 @@ describe("a shared object", () => {
   };
 
   describe.each(Object.entries(FORMS))("of a machine with %s commands", (_, convert) => {
-    it.each([{}, named])("is kept only under `isImmutable`, also in sessions (%o)", (more) => {
+    it.each([{}, named])("may overlap only under `isImmutable`, also in sessions (%o)", (more) => {
       const machines = (isImmutable: boolean) => {
         const machine = convert({ initial, apply, ...{ isImmutable }, ...more }) as never;
         return [machine, withSessions(machine, { maxSessions: 1 })] as StateMachine<
@@ -243,26 +252,28 @@ describe("a shared object", () => {
       };
       for (const machine of machines(true)) expect(checked(machine)).toEqual(machine.initial);
       for (const machine of machines(false))
-        expect(() => checked(machine)).toThrow(/one object.*declare `isImmutable`$/);
+        expect(() => checked(machine)).toThrow("share their bytes");
     });
   });
 
-  it("is refused under `isImmutable` as a member of a Set, however late that shows", () => {
+  it("gets no copy as a member of a Set, however late that shows", () => {
     const rows = Array.from({ length: 5000 }, () => ({}));
     for (const state of [
       [set, set],
       [...rows, order, ...rows, set],
     ])
-      expect(() => defaultSnapshot.call({ isImmutable: true }, state)).toThrow("by its identity");
+      expect(() =>
+        withCopies(true, () => defaultSnapshot.call({ isImmutable: true }, state)),
+      ).toThrow("are one object");
   });
 
-  it("in a cycle is refused under `isImmutable` after a few turns", () => {
+  it("in a cycle ends the copying after a few turns", () => {
     const state = new Map<number, unknown>([[1, "x".repeat(1e6)]]);
     state.set(2, [{ state }]);
     const parts = snapshotParts(typedMachine({ ...options, isImmutable: true }), state);
     let chars = 0;
     expect(() => {
-      for (const part of parts) chars += part.length;
+      for (const part of partsWithCopies(parts)) chars += part.length;
     }).toThrow("contains itself");
     expect(chars).toBeLessThan(4e6);
   });

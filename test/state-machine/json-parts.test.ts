@@ -36,7 +36,8 @@ it("runs of flat rows keep their text, their short parts, and the places of othe
   expect(machine.restore(parts.join(""))).toStrictEqual(state);
   const ofValues = parts.filter((it) => it.trim() !== "");
   expect(Math.max(...ofValues.map((it) => it.length))).toBeLessThan(20_000);
-  expect(() => partsOf([1n, ...rows, rows[1]])).toThrow("state[2] and state[3001] are one object");
+  const shared = machine.restore(partsOf([...rows, rows[1]]).join("")) as unknown[];
+  expect(shared[3000]).toBe(shared[1]);
 });
 
 it("undefined fields are listed breadth first, each with all its owners", () => {
@@ -51,12 +52,9 @@ it("undefined fields are listed breadth first, each with all its owners", () => 
   expect(partsOf(state).join("")).toBe(`${JSON.stringify(state)}\r\t\r\t${digits.join("")}`);
 });
 
-it("what no snapshot keeps is refused with its place, and so is a cycle", () => {
+it("what no snapshot keeps is refused with its place", () => {
   for (const bad of [/a/, new WeakMap(), Symbol(), Array(1), String])
     expect(() => partsOf({ list: [0, { bad }] })).toThrow("state.list[1].bad");
-  const cycle: unknown[] = [];
-  cycle.push(cycle);
-  expect(() => partsOf(cycle)).toThrow("contains itself");
 });
 
 it("a copy of the machine with another snapshot does not get the default parts", () => {

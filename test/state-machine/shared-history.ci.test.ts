@@ -1,8 +1,10 @@
-/** The default snapshot copies what an immutable machine shares, within a limit. */
+/** States that share very many objects, with back references and with copies. */
 import { expect, it } from "vitest";
-import { defaultSnapshot } from "../../state-machine/index.ts";
+import { defaultRestore, defaultSnapshot } from "../../state-machine/index.ts";
+import { withCopies } from "../../state-machine/json-copies.ts";
 
-const snapshotOf = (state: unknown) => defaultSnapshot.call({ isImmutable: true }, state);
+const snapshotOf = (state: unknown) =>
+  withCopies(true, () => defaultSnapshot.call({ isImmutable: true }, state));
 
 it("the entries of a large Map may share objects, more than a million times", () => {
   const plan = [{}, {}, {}, {}, {}];
@@ -10,8 +12,19 @@ it("the entries of a large Map may share objects, more than a million times", ()
   expect(snapshotOf(plans).length).toBeGreaterThan(180_000 * JSON.stringify(plan).length);
 });
 
-it("a history of whole states, whose text doubles with each command, is refused", () => {
+it("a history of whole states, whose copies double with each command, needs back references", () => {
   let state = { at: new Date(0), past: [] as unknown[] };
   for (let left = 40; left > 0; left--) state = { ...state, past: [...state.past, state] };
-  expect(() => snapshotOf(state)).toThrow("so often that copies would fill the memory");
+  expect(() => snapshotOf(state)).toThrow("are one object");
+  expect(defaultSnapshot(state).length).toBeLessThan(10_000);
+});
+
+it("an object is recognised after more objects than one Set of the writer takes", () => {
+  const rows = Array.from({ length: 1_100_000 }, () => ({}));
+  const state = defaultRestore(defaultSnapshot([rows, rows[0], rows.at(-1)])) as [
+    object[],
+    object,
+    object,
+  ];
+  expect([state[0].at(0) === state[1], state[0].at(-1) === state[2]]).toEqual([true, true]);
 });

@@ -115,7 +115,8 @@ describe.each(["bare", "withSessions"])("a machine that is %s", (form) => {
       { ...rich, snapshot: (it: []) => devalue.stringify(it.toReversed()) },
     ],
     ["a frozen constant in two places", { a: constant, b: constant }, {}],
-    ["sharing in an immutable state", { a: job, b: job }, { isImmutable: true }],
+    ["sharing in an immutable state", { a: job, b: job }, { ...json, isImmutable: true }],
+    ["sharing under the default", { a: job, b: job }, {}],
   ])("passes both checks in silence with %s", (_, initial, codec) => {
     for (const mode of [true, "round-trip"] as const)
       expect(verdictOn(wrapped(initial, codec), mode)).toMatchObject({ doubts: [] });
@@ -124,11 +125,15 @@ describe.each(["bare", "withSessions"])("a machine that is %s", (form) => {
   it.each<[string, unknown, Codec]>([
     ["a rebuilt index", { job, locks }, mending((it) => ({ locks: new Map([["a", it.job]]) }))],
     ["a cache that begins empty again", { locks }, mending(() => ({ locks: new Map() }))],
-  ])("gets its snapshot from both checks with %s, and one doubt", (_, initial, codec) => {
-    const doubts = [expect.stringMatching(/a Map at .locks as {}.*If it is a cache/)];
-    for (const mode of [true, "round-trip"] as const)
-      expect(verdictOn(wrapped(initial, codec), mode)).toMatchObject({ doubts });
-  });
+  ])(
+    "is refused with %s, which looks like a loss, and is told to leave it out",
+    (_, initial, codec) => {
+      for (const mode of [true, "round-trip"] as const)
+        expect(verdictOn(wrapped(initial, codec), mode).refusal).toMatch(
+          /at .locks as {}.*leave it out/,
+        );
+    },
+  );
 
   const tree = { children: new Map([["a", { children: new Map() }]]) };
   it.each<[string, unknown, Codec]>([
@@ -156,7 +161,6 @@ describe.each(["bare", "withSessions"])("a machine that is %s", (form) => {
   });
   it.each<[string, unknown, Codec]>([
     ["a Map at .locks", { locks }, fromObject],
-    ["a Map at .locks", { locks }, asList],
     [
       "a Set at .ids",
       { ids: new Set([1]) },
@@ -186,6 +190,18 @@ describe.each(["bare", "withSessions"])("a machine that is %s", (form) => {
         ({ data }) => data,
       ),
     ],
+  ])("is refused whatever `restore` does, for a {} in the place of %s", (place, initial, codec) => {
+    for (const mode of [true, "round-trip"] as const)
+      expect(verdictOn(wrapped(initial, codec), mode).refusal).toContain(`${place} as {}`);
+  });
+
+  it("is refused for a Map that is written as {} in a very long text", () => {
+    const machine = wrapped({ locks, notes: "x".repeat(5e6) }, fromObject);
+    expect(verdictOn(machine).refusal).toContain("a Map at .locks as {}");
+  });
+
+  it.each<[string, unknown, Codec]>([
+    ["a Map at .locks", { locks }, asList],
     ["a Set is a plain object now", new Set(), json],
     ["a Date at .jobs[0].due is a string now", { jobs: [{ due: now }] }, json],
     ["Infinity at .best is null now", { best: Infinity }, json],
@@ -215,8 +231,8 @@ describe.each(["bare", "withSessions"])("a machine that is %s", (form) => {
     expect(verdictOn(machine, "round-trip").refusal).toContain(message);
   });
 
-  it.each([{}, json])("passes with an object in two places, and names both", (codec) => {
-    const { doubts } = verdictOn(wrapped({ byId: { a: job }, pending: [job] }, codec));
+  it("passes with an object in two places that JSON parts, and names both", () => {
+    const { doubts } = verdictOn(wrapped({ byId: { a: job }, pending: [job] }, json));
     const paths = "state.byId.a and state.pending[0] are one object";
     expect(doubts).toEqual([expect.stringContaining(paths)]);
   });

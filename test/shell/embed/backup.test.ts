@@ -83,7 +83,7 @@ it("a directory that has lost writes is backed up only by force", async () => {
   cpSync(join(options.dataDir, "mark"), join(dataDir, "mark"));
   await expect(backupDirectory(file, { ...options, dataDir })).rejects.toThrow("were made durable");
   expect(await backupDirectory(file, { ...options, dataDir, force: true })).toMatchObject({
-    bytes: 1,
+    bytes: 122,
   });
 });
 

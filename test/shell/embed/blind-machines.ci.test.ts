@@ -25,16 +25,9 @@ type Machine = TextMachineOptions<unknown, unknown>;
 
 /** The machines whose snapshots are refused, and what the refusal says. */
 const REFUSED: Record<string, RegExp> = {
-  "accounts with two indexes": /state.byName.get.* and state.byEmail.get.* are one object/,
-  "immutable tags with one empty Set": /state.get.* and state.get.* are one object/,
   "inventory class": /state is an instance of Inventory/,
   "auctions as instances in a Map": /state.get.* is an instance of Auction/,
 };
-/**
- * Its versions of plain JSON share objects that it never changes, which no server can know. The
- * full server logs a warning, and the portable server, which has no logger, lists it in `alarms`.
- */
-const WARNED = "settings with undo";
 const COMMANDS_PER_ROUND = 20;
 
 const machineOf = (name: string) => MACHINES[name]!.make() as Machine;
@@ -229,11 +222,6 @@ describe("on the portable server", () => {
     await portableRound();
     for (const id of THREE) await cluster.restart(id);
     await portableRound();
-    const isWarning = (text: string) => /may lose changes.*declare `isImmutable`/.test(text);
-    expect(errors.some(isWarning)).toBe(name === WARNED);
-    expectRefusals(
-      name,
-      errors.filter((it) => !isWarning(it)),
-    );
+    expectRefusals(name, errors);
   });
 });

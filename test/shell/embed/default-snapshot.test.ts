@@ -1,13 +1,17 @@
 /** Every form of machine runs without `snapshot` and `restore`, on both servers. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
 import {
   backupDirectory,
+  backupServer,
   LocalCluster,
+  readStored,
   restoreDirectory,
   startServer,
 } from "../../../shell/index.ts";
+import { splitPreamble } from "../../../shell/replica/snapshot-contents.ts";
 import { simulate } from "../../../simulator/index.ts";
 import {
   bytesMachine,
@@ -18,6 +22,7 @@ import {
   withSessions,
 } from "../../../state-machine/index.ts";
 import { Cluster } from "../../portable/cluster.ts";
+import { type Board, board } from "../../state-machine/board.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { owned } from "./servers.ts";
 
@@ -117,19 +122,88 @@ describe("a state with a Map, dates and a bigint", () => {
   });
 });
 
-it("an object in a Map and in a queue is still one after a restart, because the log stays", async () => {
-  type Order = { isOpen: boolean };
-  const { start } = alone(() => ({
-    initial: { byId: new Map(), queue: [] },
-    apply(state: { byId: Map<string, Order>; queue: Order[] }, id: string) {
-      if (state.byId.has(id)) state.byId.get(id)!.isOpen = false;
-      else state.queue.push(state.byId.set(id, { isOpen: true }).get(id)!);
-      return { state, response: state.queue.map((it) => it.isOpen) };
-    },
-  }));
-  const server = await start();
-  for (const item of ITEMS) await server.propose(item);
-  await expect(server.takeSnapshot()).rejects.toThrow('state.byId.get("tea") and state.queue[0]');
-  await server.stop();
-  expect(await (await start()).propose("tea")).toEqual([false, true, true]);
+describe("the full server", () => {
+  it("keeps a shared task, and adds a new field but no deleted one, also through backups", async () => {
+    let more = {};
+    const { start, said, optionsOf, backup } = alone(() => board(more));
+    const first = await start();
+    await first.propose("tea");
+    await backupServer(backup, first, optionsOf("shop"));
+    await first.takeSnapshot();
+    await first.stop();
+    more = { history: [] };
+    await restoreDirectory(backup, optionsOf("of-server"));
+    await backupDirectory(`${backup}2`, optionsOf("shop"));
+    await restoreDirectory(`${backup}2`, optionsOf("of-directory"));
+    for (const cluster of ["shop", "of-server", "of-directory"]) {
+      const server = await start(cluster);
+      expect(await server.propose("tea")).toEqual([2]);
+      expect(Object.keys(Object(await server.read()))).toEqual(["byName", "ranking", "history"]);
+    }
+    expect(said).toEqual([]);
+  });
+
+  it("goes on recording a field that only the release before a rollback had", async () => {
+    let more: object = { history: [] };
+    const { start, optionsOf, backup } = alone(() => board(more));
+    const newer = await start();
+    await newer.propose("tea");
+    await newer.takeSnapshot();
+    await newer.stop();
+    more = {};
+    const older = await start();
+    await older.propose("tea");
+    await backupServer(backup, older, optionsOf("shop"));
+    await older.takeSnapshot();
+    await older.stop();
+    const { data } = await readStored(optionsOf("shop").dataDir);
+    const fields = ["byName", "ranking", "draft", "history"];
+    expect(splitPreamble(data!).fields).toEqual(fields);
+    expect(readFileSync(backup, "latin1")).toContain(JSON.stringify(fields));
+  });
+
+  it("keeps its log if a class writes its Set as {}", async () => {
+    class Shelf {
+      items = new Set<string>();
+    }
+    const { start } = alone(() => ({
+      initial: new Shelf(),
+      apply: (state: Shelf, item: string) => ({ state, response: state.items.add(item).size }),
+      snapshot: JSON.stringify,
+      restore: () => new Shelf(),
+    }));
+    const server = await start();
+    await server.propose("tea");
+    await expect(server.takeSnapshot()).rejects.toThrow("a Set at .items as {}");
+    await server.stop();
+    expect(await (await start()).propose("rum")).toBe(2);
+  });
+});
+
+describe("`simulate`", () => {
+  const options = { commands: ITEMS, seed: 1, runs: 2, wholeServers: 0 };
+
+  it("passes shared tasks, a shared constant, and a deploy that adds a field", () => {
+    const NO_TAGS: string[] = [];
+    const tagged = (more = {}) => {
+      const { initial, apply } = board(more);
+      const tag = (state: Board, name: string) => {
+        const applied = apply(state, name);
+        Object.assign(state.byName[name]!, { tags: NO_TAGS });
+        return applied;
+      };
+      return { initial, apply: tag };
+    };
+    expect(simulate(tagged({ history: [] }), { ...options, upgradeFrom: tagged() }).runs).toBe(2);
+  });
+
+  it("asks for a version if `apply` changes that field at once", () => {
+    const { initial, apply } = board({ history: [] });
+    const noting = (state: Board, name: string) => {
+      state.history!.push(name);
+      return apply(state, name);
+    };
+    const run = () => simulate({ initial, apply: noting }, { ...options, upgradeFrom: board() });
+    expect(run).toThrow("declare `version: 1`");
+  });
 });

@@ -214,14 +214,18 @@ it("an immutable history that shares its tags comes back from each snapshot", as
   expect(said).toEqual([]);
 });
 
-it("a job in two places gets one warning, also without a logger, and its snapshot", async () => {
+it("a job that JSON parts gets one warning, also without a logger, and its snapshot", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
   const initial = { byId: {} as Record<string, object>, pending: [] as object[] };
-  const queue = changing(initial, ({ byId, pending }, id) => {
-    byId[id] = { id };
-    pending.push(byId[id]);
-  });
+  const queue = changing(
+    initial,
+    ({ byId, pending }, id) => {
+      byId[id] = { id };
+      pending.push(byId[id]);
+    },
+    json,
+  );
   const server = await site().start(queue, "n1", { logger: undefined });
   await server.session().propose("a");
   await until(() => warn.mock.calls.length > 0);
