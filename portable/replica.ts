@@ -4,9 +4,9 @@ import type { AppliedEntry } from "../host/index.ts";
 import type { Entry } from "../kernel/index.ts";
 import { adviceOnSnapshots } from "../state-machine/default-snapshot.ts";
 import { fieldsToRecord, initialFieldsOf, withNewFields } from "../state-machine/initial-fields.ts";
-import { withCopies } from "../state-machine/json-copies.ts";
 import { roundTrip } from "../state-machine/round-trip.ts";
 import { SnapshotCheck } from "../state-machine/snapshot-check.ts";
+import { inForm, storableForm } from "../state-machine/snapshot-form.ts";
 import { type Readers, SnapshotTrials } from "../state-machine/snapshot-trials.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
 import { isObject, isOfPlainData } from "../state-machine/state-parts.ts";
@@ -123,7 +123,7 @@ export class Replica<S, R> {
   dueSnapshot(cluster: Readers): Image | undefined {
     if (!this.needsSnapshot) return undefined;
     try {
-      const image = withCopies(cluster.hasOlderMember, () => this.#snapshot());
+      const image = inForm(storableForm(cluster.hasOlderMember), () => this.#snapshot());
       this.#failure = undefined;
       this.#noteSnapshot(image);
       return { image, fields: fieldsToRecord(this.#machine, this.state, this.fields) };

@@ -3,8 +3,9 @@
  * lacks may be new, or `apply` may have deleted it. To tell which, a server records the names of
  * the top-level fields of `initial` beside the text of each snapshot.
  */
-import { withCopies } from "./json-copies.ts";
+
 import { defaultSnapshot, ORDINARY, restoreJson } from "./json-snapshot.ts";
+import { inForm } from "./snapshot-form.ts";
 import type { StateMachine } from "./state-machine.ts";
 import { isCollection, isObject } from "./state-parts.ts";
 import { innerMachines } from "./wrapped-initial.ts";
@@ -109,7 +110,7 @@ function initialOf({ initial, restore }: Machine): Initial {
 
 function saved(initial: Fields): Pick<Initial, "snapshot"> {
   try {
-    return { snapshot: withCopies(false, () => defaultSnapshot(initial)) };
+    return { snapshot: inForm("references", () => defaultSnapshot(initial)) };
   } catch {
     // The default cannot restore such a state either, which the check of snapshots reports.
     return {};

@@ -12,35 +12,6 @@ export const UNTIL_UPGRADED = "A snapshot keeps that only once no member runs qu
 const MAX_COPIES = 100;
 const LARGE = 1 << 20;
 
-/** This is no argument of `snapshot`, because a program's own function would not pass it on. */
-let isOn = false;
-
-export function writesCopies(): boolean {
-  return isOn;
-}
-
-/** Runs `work`. If `needsCopies`, no default snapshot that begins in it has a back reference. */
-export function withCopies<A>(needsCopies: boolean, work: () => A): A {
-  const before = isOn;
-  isOn = needsCopies;
-  try {
-    return work();
-  } finally {
-    isOn = before;
-  }
-}
-
-/** Lazy `parts`, each of which is made within `withCopies`. */
-export function* partsWithCopies(parts: Iterable<string>): Generator<string> {
-  const source = parts[Symbol.iterator]();
-  const next = (): IteratorResult<string> => withCopies(true, () => source.next());
-  try {
-    for (let part = next(); !part.done; part = next()) yield part.value;
-  } finally {
-    source.return?.();
-  }
-}
-
 export class CopyCheck {
   readonly #isImmutable: boolean;
   readonly #seen = new SeenObjects();

@@ -4,9 +4,11 @@
  * snapshots. Whether a state is plain may show only at its last value, so each object is listed at
  * once, and checked later.
  */
+
 import { CopyCheck, UNTIL_UPGRADED } from "./json-copies.ts";
 import { KINDS, type Kind, kindOf, MAP, PLAIN, SET } from "./json-kinds.ts";
 import { Sharing } from "./json-sharing.ts";
+import type { SnapshotForm } from "./snapshot-form.ts";
 
 export const OWN_FUNCTIONS = "write your own `snapshot` and `restore`";
 
@@ -40,12 +42,12 @@ export class Inventory {
   readonly #wide: (readonly [number: number, names: readonly string[]])[] = [];
   /** The first value that its `toJSON` has written. No letters fit that text. */
   #converted: number | undefined;
-  readonly #isImmutable: boolean;
+  readonly #allowsOverlap: boolean;
 
-  constructor(keepsIdentity: boolean, isImmutable: boolean) {
-    this.#isImmutable = isImmutable;
-    if (keepsIdentity) this.#sharing = new Sharing();
-    else this.#copyCheck = new CopyCheck(isImmutable);
+  constructor(form: SnapshotForm, isImmutable: boolean) {
+    this.#allowsOverlap = isImmutable || form === "values";
+    if (form === "copies") this.#copyCheck = new CopyCheck(isImmutable);
+    else this.#sharing = new Sharing(form === "values");
   }
 
   get hasReferences(): boolean {
@@ -184,7 +186,7 @@ export class Inventory {
     if (!ArrayBuffer.isView(value)) {
       const loss = lossIn(value, kind, size);
       if (loss) this.#refuse(number, loss);
-    } else if (!this.#isImmutable && value.byteLength > 0) {
+    } else if (!this.#allowsOverlap && value.byteLength > 0) {
       if (!this.#views.has(value.buffer)) this.#views.set(value.buffer, []);
       this.#views.get(value.buffer)?.push(number);
     }

@@ -7,11 +7,13 @@
  * `apply` will add the item in place, and each place needs its own copy. Only a Map or a Set that
  * finds the object by its identity makes it keep that identity.
  */
-import { BACK_REFERENCE, FROZEN, SHARED } from "./json-kinds.ts";
+import { BACK_REFERENCE, FROZEN, kindOf, SHARED } from "./json-kinds.ts";
 import { SeenObjects } from "./seen-objects.ts";
 
 /** The label of a shared object whose first place has no letter yet. */
 const UNNUMBERED = -1;
+/** In the form `values`, an object with at most so many parts at all depths is copied. */
+const MAX_COPIED_PARTS = 1000;
 
 export class Sharing {
   /** Whether the text needs a back reference. */
@@ -19,12 +21,19 @@ export class Sharing {
   readonly #seen = new SeenObjects();
   readonly #repeatedConstants = new SeenObjects();
   readonly #constantKeys = new SeenObjects();
+  readonly #isByValue: boolean;
   #labels = 0;
+
+  /** `isByValue`: the text has the form `values` of `snapshot-form.ts`. */
+  constructor(isByValue: boolean) {
+    this.#isByValue = isByValue;
+  }
 
   /** Call it once for each place of an object. Says whether to write a back reference there. */
   isRepeated(value: object): boolean {
     if (this.#seen.add(value)) return false;
     if (this.#seen.labelOf(value) !== undefined) return true;
+    if (this.#isByValue && this.#isSmall(value)) return false;
     if (isEmptyConstant(value) && !this.#constantKeys.has(value)) {
       this.#repeatedConstants.add(value);
       return false;
@@ -52,10 +61,25 @@ export class Sharing {
   marked(letter: string, value: object): string {
     const label = this.#seen.labelOf(value);
     if (label !== undefined && label !== UNNUMBERED) return BACK_REFERENCE + label;
-    const frozen = Object.isFrozen(value) ? FROZEN : "";
+    const frozen = Object.isFrozen(value) && !this.#isByValue ? FROZEN : "";
     if (label === undefined) return letter + frozen;
     this.#seen.label(value, this.#labels++);
     return letter + SHARED + frozen;
+  }
+
+  #isSmall(value: object): boolean {
+    const owners = [value];
+    let left = MAX_COPIED_PARTS;
+    for (const owner of owners) {
+      for (const part of kindOf(owner)?.itemsOf?.(owner as never) ?? Object.values(owner)) {
+        if (--left < 0) return false;
+        if (typeof part !== "object" || part === null) continue;
+        // This only ends the walk sooner.
+        if (part === value || this.isShared(part)) return false;
+        owners.push(part);
+      }
+    }
+    return true;
   }
 
   #share(value: object): void {

@@ -18,9 +18,10 @@
  *   {"byId":{"tea":{"cents":5}},"queue":[[]]}
  *   quorate-values/2 ---*-=0;
  */
-import { writesCopies } from "./json-copies.ts";
+
 import { revived } from "./json-reviver.ts";
 import { type Fields, type Gap, JsonWriter, type Level } from "./json-writer.ts";
+import { snapshotForm } from "./snapshot-form.ts";
 import { SnapshotError } from "./state-machine.ts";
 
 /** JSON's four kinds of whitespace are the digits of base 4. */
@@ -67,7 +68,7 @@ export function* jsonSnapshotParts(
 ): Generator<string> {
   const writer = new JsonWriter({
     allowsStandIns,
-    keepsIdentity: allowsStandIns && !writesCopies(),
+    form: allowsStandIns ? snapshotForm() : "copies",
     isImmutable: Object(machine).isImmutable === true,
   });
   yield* writer.inventory.paced(writer.parts(state));

@@ -3,6 +3,7 @@
  * checks on its way that nothing is lost. Commands may wait for it, so measure each change with
  * `bench/snapshot.ts`.
  */
+
 import { validateJson } from "./json.ts";
 import {
   Inventory,
@@ -12,6 +13,7 @@ import {
   refusal,
 } from "./json-inventory.ts";
 import { BY_CLASS_NAME, DATE, type Kind, kindOf, PLAIN } from "./json-kinds.ts";
+import type { SnapshotForm } from "./snapshot-form.ts";
 
 const PART_CHARS = 1 << 13;
 const NOT_FLAT = PART_CHARS + 1;
@@ -44,8 +46,7 @@ export interface Level {
 
 interface WriterOptions {
   readonly allowsStandIns?: boolean;
-  /** Whether an object's later places get back references. If not, they get copies. */
-  readonly keepsIdentity?: boolean;
+  readonly form?: SnapshotForm;
   /** The machine's promise. */
   readonly isImmutable?: boolean;
 }
@@ -81,10 +82,10 @@ export class JsonWriter {
   readonly #labels = new Map<string, Label>();
 
   constructor(options: WriterOptions = {}) {
-    const { allowsStandIns = false, keepsIdentity = false, isImmutable = false } = options;
-    this.inventory = new Inventory(keepsIdentity, isImmutable);
+    const { allowsStandIns = false, form = "copies", isImmutable = false } = options;
+    this.inventory = new Inventory(form, isImmutable);
     this.#allowsStandIns = allowsStandIns;
-    this.#maxDepth = keepsIdentity ? MAX_CHAIN : MAX_DEPTH;
+    this.#maxDepth = form === "copies" ? MAX_DEPTH : MAX_CHAIN;
   }
 
   /** Throws TypeError at a part of `value` that it cannot keep, such as a function. */

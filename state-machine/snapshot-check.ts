@@ -8,9 +8,10 @@
  * refuses a snapshot when the loss is certain, or if a filled Map or Set is written as `{}`.
  * Otherwise it reports its doubt.
  */
-import { UNTIL_UPGRADED, writesCopies } from "./json-copies.ts";
+import { UNTIL_UPGRADED } from "./json-copies.ts";
 import { defaultSnapshot, jsonSnapshot, restoreJson } from "./json-snapshot.ts";
 import { ADVICE, isOtherShape, OTHER_SHAPE, roundTrip } from "./round-trip.ts";
+import { snapshotForm } from "./snapshot-form.ts";
 import { snapshotParts } from "./snapshot-parts.ts";
 import type { StateMachine } from "./state-machine.ts";
 import { isObject, type Part, type Survey, surveyOf } from "./state-parts.ts";
@@ -110,7 +111,7 @@ export class SnapshotCheck<S> {
       this.#roundTrip(state, text);
       return yield text;
     }
-    if (this.#isDefault && !writesCopies()) {
+    if (this.#isDefault && snapshotForm() !== "copies") {
       this.#endDoubtOfSharing();
       return yield* parts;
     }
@@ -209,7 +210,7 @@ export class SnapshotCheck<S> {
 
   #lookForLoss(survey: Survey, whole: string | null): void {
     if (this.#isDefault) {
-      if (!writesCopies()) this.#endDoubtOfSharing();
+      if (snapshotForm() !== "copies") this.#endDoubtOfSharing();
       else if (survey.shared) this.#doubtSharing(splitText(...survey.shared));
       return;
     }

@@ -5,8 +5,8 @@
  */
 
 import type { LogIndex } from "../kernel/types.ts";
-import { withCopies } from "./json-copies.ts";
 import type { SnapshotCheck } from "./snapshot-check.ts";
+import { inForm, storableForm } from "./snapshot-form.ts";
 
 /** Trials take this share of the server's time. Unused time is saved, up to the burst. */
 const SHARE = 0.005;
@@ -60,7 +60,7 @@ export class SnapshotTrials<S> {
     if (!check.isSmall || index === this.#tried || !hasTime) return undefined;
     const elapsed = this.#host.stopwatch();
     try {
-      const text = withCopies(cluster.hasOlderMember, () =>
+      const text = inForm(storableForm(cluster.hasOlderMember), () =>
         check.tryOut(state, this.#host.partsOf),
       );
       if (text !== null) this.#host.assertStorable?.(text);

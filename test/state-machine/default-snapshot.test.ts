@@ -18,8 +18,8 @@ import {
   typedMachine,
   withSessions,
 } from "../../state-machine/index.ts";
-import { partsWithCopies, withCopies } from "../../state-machine/json-copies.ts";
 import { SnapshotCheck } from "../../state-machine/snapshot-check.ts";
+import { inForm, partsInForm } from "../../state-machine/snapshot-form.ts";
 import { SEED } from "../tools/seed.ts";
 
 /** Unlike `toEqual`, this shows the order of keys and entries. */
@@ -85,7 +85,7 @@ describe("random states, for a member of 0.10.0", () => {
     "come back equal, unless identity matters (immutable: %s)",
     (isImmutable) => {
       const snapshot = (state: unknown) =>
-        withCopies(true, () => defaultSnapshot.call({ isImmutable }, state));
+        inForm("copies", () => defaultSnapshot.call({ isImmutable }, state));
       const machine = { snapshot };
       const seen = { plain: 0, kept: 0, constantTwice: 0, refused: 0 };
       const property = fc.property(graphs, (nodes) => {
@@ -169,7 +169,7 @@ it.each<[string, unknown]>([
   ["state[0] and state[1].values()[0] are one", [date, new Set([date])]],
   ["state and state.get(1).cycle are one", cycle],
 ])("a refusal for a member of 0.10.0 says: %s", (said, state) => {
-  expect(() => withCopies(true, () => defaultSnapshot(state))).toThrow(said);
+  expect(() => inForm("copies", () => defaultSnapshot(state))).toThrow(said);
   expect(again(state)).toEqual(state);
 });
 
@@ -263,7 +263,7 @@ describe("a shared object", () => {
       [...rows, order, ...rows, set],
     ])
       expect(() =>
-        withCopies(true, () => defaultSnapshot.call({ isImmutable: true }, state)),
+        inForm("copies", () => defaultSnapshot.call({ isImmutable: true }, state)),
       ).toThrow("are one object");
   });
 
@@ -273,7 +273,7 @@ describe("a shared object", () => {
     const parts = snapshotParts(typedMachine({ ...options, isImmutable: true }), state);
     let chars = 0;
     expect(() => {
-      for (const part of partsWithCopies(parts)) chars += part.length;
+      for (const part of partsInForm("copies", () => parts)) chars += part.length;
     }).toThrow("contains itself");
     expect(chars).toBeLessThan(4e6);
   });

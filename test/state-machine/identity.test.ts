@@ -7,7 +7,7 @@ import {
   defaultSnapshot,
   SnapshotError,
 } from "../../state-machine/index.ts";
-import { withCopies } from "../../state-machine/json-copies.ts";
+import { inForm } from "../../state-machine/snapshot-form.ts";
 import { byValue } from "../../state-machine/snapshot-value.ts";
 import { SEED } from "../tools/seed.ts";
 
@@ -75,7 +75,8 @@ describe("random graphs", () => {
       const restored = defaultRestore(text) as object;
       expect(structureOf(restored), text).toStrictEqual(before);
       expect(defaultSnapshot(restored)).toBe(text);
-      if (!before.isShared) expect(text).toBe(withCopies(true, () => defaultSnapshot(state)));
+      expect(byValue(text)).toBe(inForm("values", () => defaultSnapshot(state)));
+      if (!before.isShared) expect(text).toBe(inForm("copies", () => defaultSnapshot(state)));
       const isJson = /2 [-=*!\d]+;$/.test(text);
       seen[before.isShared ? (isJson ? "sharedJson" : "sharedOther") : "tree"]++;
     }
@@ -159,6 +160,15 @@ describe("a constant that new rows share, but restored rows do not", () => {
     const tags = ["new"];
     expect(textOf(tags, tags)).toBe(textOf(tags, ["new"]));
     expect(textOf(tags, tags)).not.toBe(textOf(tags, ["old"]));
+  });
+
+  it("is copied in the form `values`, but a history of whole states is not", () => {
+    const valuesOf = (state: unknown) => inForm("values", () => defaultSnapshot(state));
+    const key = () => ({ bytes: Buffer.of(1), since: new Date(0) });
+    expect(valuesOf(Array(2).fill(key()))).toBe(defaultSnapshot([key(), key()]));
+    let state = { past: [] as unknown[] };
+    for (let left = 40; left > 0; left--) state = { past: [...state.past, state] };
+    expect(valuesOf(state).length).toBeLessThan(1e6);
   });
 
   it("passes `checkDeterminism`", () => {

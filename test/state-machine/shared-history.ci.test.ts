@@ -1,10 +1,10 @@
 /** States that share very many objects, with back references and with copies. */
 import { expect, it } from "vitest";
 import { defaultRestore, defaultSnapshot } from "../../state-machine/index.ts";
-import { withCopies } from "../../state-machine/json-copies.ts";
+import { inForm } from "../../state-machine/snapshot-form.ts";
 
 const snapshotOf = (state: unknown) =>
-  withCopies(true, () => defaultSnapshot.call({ isImmutable: true }, state));
+  inForm("copies", () => defaultSnapshot.call({ isImmutable: true }, state));
 
 it("the entries of a large Map may share objects, more than a million times", () => {
   const plan = [{}, {}, {}, {}, {}];
