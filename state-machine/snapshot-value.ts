@@ -6,7 +6,7 @@ import { inForm } from "./snapshot-form.ts";
 const MARK = LAST_LINE_V2.trim();
 const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 
-/** `text`, with each default snapshot in it in the form `values`. An unknown text stays as it is. */
+/** `text`, with each default snapshot in it in the form `values`. Any other text stays. */
 export function byValue(text: string): string {
   if (!text.includes(MARK)) return text;
   try {

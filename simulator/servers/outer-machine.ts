@@ -2,6 +2,7 @@
  * The machine that simulated servers replicate. It wraps the machine under test, so that any such
  * machine runs in each form that a server takes: immutable, changed in place, and in SQLite.
  */
+
 import type { DatabaseSync } from "node:sqlite";
 import { deserialize, serialize } from "node:v8";
 import type { LogIndex } from "../../kernel/index.ts";
@@ -13,6 +14,7 @@ import type {
   Sessions,
   StateMachine,
 } from "../../state-machine/index.ts";
+import { inForm } from "../../state-machine/snapshot-form.ts";
 import { textOf as dataText } from "../../state-machine/text-of.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Machine } from "../machine-checker.ts";
@@ -138,7 +140,9 @@ export function ownText({ inner: _, ...own }: OuterState): string {
 }
 
 function textOf({ inner }: Release, state: OuterState): string {
-  return `${ownText(state)}\n${inner.snapshot(state.inner)}`;
+  // The server chooses the form in its own copy of that module, which the machine does not use.
+  const text = inForm(sandbox().shell.snapshotForm(), () => inner.snapshot(state.inner));
+  return `${ownText(state)}\n${text}`;
 }
 
 function stateOf({ inner }: Release, text: string): OuterState {

@@ -12,6 +12,7 @@ export {
 } from "../../shell/index.ts";
 export { limitSessions } from "../../shell/outcomes/sessions.ts";
 export { openStores } from "../../shell/storage/store.ts";
+export { snapshotForm } from "../../state-machine/snapshot-form.ts";
 export { inheritSource } from "../../state-machine/source.ts";
 
 export type Settled<A> = { readonly value: A } | { readonly error: Error };

@@ -219,7 +219,7 @@ const bugs: readonly Bug[] = [
   {
     what: "a snapshot lacks the ledger",
     file: "snapshot-contents.ts",
-    from: "!isInSnapshots && version === 0 && !image && !sessions",
+    from: "!isInSnapshots && version === 0 && !image && !sessions && !more.fields",
     to: "true",
     scope: "a new version",
     breaks: PAST,
@@ -227,8 +227,8 @@ const bugs: readonly Bug[] = [
   {
     what: "a snapshot forgets that its term has a judge",
     file: "snapshot-contents.ts",
-    from: "machine.restore(text), ledger }",
-    to: "machine.restore(text), ledger: { ...ledger, term: 0 } }",
+    from: "lastTerm, state, ledger,",
+    to: "lastTerm, state, ledger: { ...ledger, term: 0 },",
     scope: "a rollback, with a snapshot",
     breaks: SETTLED_PAST,
   },

@@ -208,8 +208,8 @@ export const HOST_DUTIES: readonly Duty[] = [
         "prefers `create` to the voters that it has stored",
         [
           STORED_LOG,
-          "return { ...head, durable: afterAll(head.durable, writes) };",
-          "const { configuration } = created(id, create ?? []).snapshot;\n    const snapshot = create ? { ...head.durable.snapshot, configuration } : head.durable.snapshot;\n    return { ...head, durable: afterAll({ ...head.durable, snapshot }, writes) };",
+          "const durable = afterAll(head.durable, writes);",
+          "const { configuration } = created(id, create ?? []).snapshot;\n    const snapshot = create ? { ...head.durable.snapshot, configuration } : head.durable.snapshot;\n    const durable = afterAll({ ...head.durable, snapshot }, writes);",
         ],
         ["portable/stores.test.ts", "count more than `create`"],
       ),
