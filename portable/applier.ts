@@ -2,7 +2,7 @@
 import type { AppliedEntry } from "../host/index.ts";
 import { baseIndex, type Entry, entriesBetween, type Log } from "../kernel/index.ts";
 import { Refused } from "./errors.ts";
-import type { Replica } from "./replica.ts";
+import type { Image, Replica } from "./replica.ts";
 import type { Requests } from "./requests.ts";
 import type { Settings } from "./settings.ts";
 
@@ -12,7 +12,7 @@ const SLICE_MS = 20;
 /** What the applier needs from the server's loop. */
 interface Loop {
   log(): Log;
-  imageAt(index: number): string | undefined;
+  imageAt(index: number): Image | undefined;
   applied(entries: readonly AppliedEntry<unknown>[]): void;
   soon(work: () => void): void;
 }

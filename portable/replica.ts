@@ -4,13 +4,16 @@ import type { AppliedEntry } from "../host/index.ts";
 import type { Entry } from "../kernel/index.ts";
 import { copyOfData } from "../state-machine/data-copy.ts";
 import { adviceOnSnapshots } from "../state-machine/default-snapshot.ts";
+import { fieldsToRecord, initialFieldsOf, withNewFields } from "../state-machine/initial-fields.ts";
+import { roundTrip } from "../state-machine/round-trip.ts";
 import type { Remedies } from "../state-machine/seals/advice.ts";
 import { finished } from "../state-machine/seals/fingerprint.ts";
 import type { SealRecord } from "../state-machine/seals/record.ts";
 import type { Sealer } from "../state-machine/seals/sealer.ts";
 import { Seals } from "../state-machine/seals/seals.ts";
 import { SnapshotCheck } from "../state-machine/snapshot-check.ts";
-import { SnapshotTrials } from "../state-machine/snapshot-trials.ts";
+import { inForm, storableForm } from "../state-machine/snapshot-form.ts";
+import { type Readers, SnapshotTrials } from "../state-machine/snapshot-trials.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
 import { versionOf } from "../state-machine/version.ts";
 import { convertedFrom } from "../state-machine/wrapped-initial.ts";
@@ -28,8 +31,18 @@ const REMEDIES: Remedies = {
   replace: "start it on an empty store under a new name, and swap the names with `changeMembers`",
 };
 
+/** A snapshot, as a store and a letter have it. */
+export interface Image {
+  /** The machine's text. */
+  readonly image: string;
+  /** The names of `initial-fields.ts`. Release 0.10.0 neither reads nor writes them. */
+  readonly fields?: readonly string[] | undefined;
+}
+
 export class Replica<S, R> {
   state: S;
+  /** The top-level fields that came from the `initial` of this release or another. */
+  fields: readonly string[];
   index = 0;
   /** Undefined with `digest: false`. */
   seals: Seals<S> | undefined;
@@ -38,7 +51,7 @@ export class Replica<S, R> {
   readonly #machine: StateMachine<S, R>;
   /** Undefined with `checkSnapshots: false`. */
   readonly #trials: SnapshotTrials<S> | undefined;
-  #initialImage: string | undefined;
+  #initialImage: Image | undefined;
   /** The alarm for a snapshot or a trial that has failed. The next good one ends it. */
   #failure: string | undefined;
   /** The index of the last snapshot, or of the last attempt at one. */
@@ -55,13 +68,14 @@ export class Replica<S, R> {
     this.#machine = machine;
     this.#trials = trialsOf(settings, machine);
     this.state = machine.initial;
+    this.fields = initialFieldsOf(machine);
   }
 
   /** Begins with a copy of the initial state, because other servers may have the same `initial`. */
   begin(): void {
-    const image = explained("the snapshot of entry 0 failed", () => this.#snapshot());
-    this.#initialImage = image;
-    this.install(0, image);
+    const image = explained("the snapshot of entry 0 failed", () => this.#firstSnapshot());
+    this.#initialImage = { image };
+    this.install(0, this.#initialImage);
     this.#trials?.check.compare(this.#machine.initial, this.state);
   }
 
@@ -127,8 +141,9 @@ export class Replica<S, R> {
     return result.response;
   }
 
-  install(index: number, image: string): void {
-    this.state = this.#restore(image);
+  install(index: number, { image, fields }: Image): void {
+    this.state = withNewFields(this.#machine, this.#restore(image), fields);
+    this.fields = fieldsToRecord(this.#machine, this.state, fields);
     this.index = index;
     this.seals?.installed(index);
     this.#noteSnapshot(image);
@@ -142,11 +157,12 @@ export class Replica<S, R> {
   }
 
   /** Makes the state anew from the snapshot of entry `base`, because its seal is wrong. */
-  rebuild(base: number, image: string | undefined, entries: readonly Entry[]): void {
+  rebuild(base: number, stored: Image | undefined, entries: readonly Entry[]): void {
     const seals = this.seals as Seals<S>;
     const check = seals.rebuild as NonNullable<typeof seals.rebuild>;
-    let state = this.#restore(image ?? (this.#initialImage as string));
-    if (base === check.seal.at) finished(check.compare({ ...this, state }));
+    const { image, fields } = stored ?? (this.#initialImage as Image);
+    let state = withNewFields(this.#machine, this.#restore(image), fields);
+    if (base === check.seal.at) finished(check.compare({ state, fields: this.fields }));
     for (const { index, payload } of entries) {
       if (payload.kind === "command") {
         const apply = () => this.#machine.apply(state, payload.command, index, 0);
@@ -154,7 +170,7 @@ export class Replica<S, R> {
         state = result.state;
         check.responses.add(index, result.response);
       }
-      if (index === check.seal.at) finished(check.compare({ ...this, state }));
+      if (index === check.seal.at) finished(check.compare({ state, fields: this.fields }));
     }
     if (!seals.rebuilt()) return;
     this.state = state;
@@ -162,20 +178,20 @@ export class Replica<S, R> {
   }
 
   /**
-   * The text of a snapshot, if one is due and succeeds. A failure only raises an alarm: all servers
+   * A snapshot, if one is due and succeeds. A failure only raises an alarm: all servers
    * have the same state, so a stop would end the whole cluster, and the log still has all the data.
    */
-  dueSnapshot(): string | undefined {
+  dueSnapshot(cluster: Readers): Image | undefined {
     const { seals } = this;
     const isDue = seals?.needsSnapshot || (this.needsSnapshot && !seals?.refusal);
     if (!isDue || seals?.prepare(this, "snapshot", () => true) === false) return undefined;
     if (seals) seals.needsSnapshot = false;
     if (this.index === this.#snapshotIndex) return undefined;
     try {
-      const image = this.#snapshot();
+      const image = inForm(storableForm(cluster.hasOlderMember), () => this.#snapshot());
       this.#failure = undefined;
       this.#noteSnapshot(image);
-      return image;
+      return { image, fields: fieldsToRecord(this.#machine, this.state, this.fields) };
     } catch (error) {
       this.#failure = `${KEEPS_LOG}: ${messageOf(error)}`;
       this.#snapshotIndex = this.index;
@@ -193,9 +209,24 @@ export class Replica<S, R> {
     return image;
   }
 
+  /** No log is dropped for this one. So the check is overruled if `restore` brings all back. */
+  #firstSnapshot(): string {
+    try {
+      return this.#snapshot();
+    } catch (refusal) {
+      try {
+        const image = this.#machine.snapshot(this.state);
+        roundTrip(this.#machine, this.state, image);
+        return image;
+      } catch {
+        throw refusal;
+      }
+    }
+  }
+
   /** Tells early, through `alarms`, what a snapshot of the present state would lose. */
-  trySnapshot(): void {
-    const thrown = this.#trials?.run(this.index, this.state, this.#settings.runtime.now());
+  trySnapshot(cluster: Readers): void {
+    const thrown = this.#trials?.run(this.index, this.state, this.#settings.runtime.now(), cluster);
     if (thrown === null) this.#failure = undefined;
     // The first text stays, or a message that varies would be a new alarm after each command.
     else if (thrown) this.#failure ??= `${KEEPS_LOG}: ${messageOf(thrown.error)}`;

@@ -21,6 +21,11 @@ export interface Restored<S> {
   readonly state: S;
   readonly ledger: Ledger;
   /**
+   * The top-level fields that came from the `initial` of this release or another, as of the last
+   * restore. If absent, they are just those of this release's `initial`.
+   */
+  readonly fields?: readonly string[] | undefined;
+  /**
    * If present, the commands after this index, up to `index`, have succeeded but had no verdict yet
    * when this state was taken.
    */
@@ -76,7 +81,7 @@ export function applyEntry<S, R>(
   if (index !== before.index + 1) {
     throw new Error(`entry ${index} cannot be applied after entry ${before.index}`);
   }
-  const at = { index, term, state: before.state, ledger: before.ledger };
+  const at = { index, term, state: before.state, ledger: before.ledger, fields: before.fields };
   if (payload.kind !== "command") return { at };
   if (!isReserved(payload.command)) return applyCommand(machine, at, payload.command);
   const record = recordOf(payload.command);
@@ -131,7 +136,7 @@ export function applyCommand<S, R>(
   at: Restored<S>,
   command: string,
 ): Step<S, R> {
-  const { index, term, ledger } = at;
+  const { index, term, ledger, fields } = at;
   try {
     const applied = machine.apply(at.state, command, index, ledger.version);
     const error = validateResult(applied);
@@ -140,7 +145,7 @@ export function applyCommand<S, R>(
     const { state, response } = applied;
     // An unhandled rejection must not end the process.
     silenceIfPromise(response);
-    return { at: { index, term, state, ledger }, outcome: { failure: null, response } };
+    return { at: { index, term, state, ledger, fields }, outcome: { failure: null, response } };
   } catch (error) {
     if (isRepeatedFailure(error)) return failedStep(at, command, error.message);
     const message = `the state machine threw at entry ${index}: ${messageOf(error)}`;

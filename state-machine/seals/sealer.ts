@@ -1,6 +1,8 @@
 /** The ways to make the print of a state: from its values, its snapshot, `digest`, or a range. */
+
 import { defaultSnapshot, jsonSnapshot, restoreJson } from "../json-snapshot.ts";
 import { isImpure } from "../purity.ts";
+import { partsInForm } from "../snapshot-form.ts";
 import { snapshotParts } from "../snapshot-parts.ts";
 import type { StateMachine } from "../state-machine.ts";
 import type { RangeDigests } from "../stored-machine.ts";
@@ -69,7 +71,7 @@ export function sealerOf<S>(machine: StateMachine<S, unknown>, digest?: Digest<S
     kind: "snapshot",
     isImmutable,
     *print({ state }, meter) {
-      const sum = yield* sumOfText(snapshotParts(own, ownState(state)), meter);
+      const sum = yield* sumOfText(() => snapshotParts(own, ownState(state)), meter);
       return { way: "snapshot", sum, format };
     },
   };
@@ -86,7 +88,7 @@ export function sealerOfRanges<S>(ranges: RangeDigests): Sealer<S> {
       if (next.length > MOST_RANGE_CHARS)
         throw new RangeError("the next range has too long a name");
       if (failure !== undefined) throw new RangeFailure(failure, next);
-      return { way, sum: yield* sumOfText(digest, meter), from, next };
+      return { way, sum: yield* sumOfText(() => digest, meter), from, next };
     },
   };
 }
@@ -101,6 +103,7 @@ function atFirstSight<T>(initial: unknown, topic: string, look: () => T): T {
   return found.get(topic) as T;
 }
 
+type Text = () => string | Iterable<string>;
 type Way<S> = Omit<Sealer<S>, "isImmutable">;
 
 function byValues<S>(initial: unknown, ownState: (state: S) => unknown): Way<S> {
@@ -131,20 +134,20 @@ function byDigest<S>(digest: Digest<S>, initial: S, ownInitial: unknown): Way<S>
     kind: "digest",
     *print({ state }, meter) {
       if (sample.isVague) throw new Error("`digest` gives different texts for one state");
-      const sum = yield* sumOfText(digest(state), meter);
+      const sum = yield* sumOfText(() => digest(state), meter);
       return { way: `digest ${hashOfText(sample.sum, source)}`, sum };
     },
   };
 }
 
 /** The hash of a text's beginning, and whether another call could give another text. */
-function sampleOf(textOf: () => string | Iterable<string>): { sum: number; isVague: boolean } {
+function sampleOf(textOf: Text): { sum: number; isVague: boolean } {
   const sums: number[] = [];
   const sample = (): void => {
     let start = "";
     try {
       let count = 0;
-      for (const piece of piecesOf(textOf())) {
+      for (const piece of piecesOf(textOf)) {
         start += piece;
         if (start.length >= PIECE_CHARS || ++count === PIECE_CHARS) break;
       }
@@ -158,7 +161,7 @@ function sampleOf(textOf: () => string | Iterable<string>): { sum: number; isVag
   return { sum: sums[0] ?? 0, isVague: readsClock || sums[0] !== sums[1] };
 }
 
-function* sumOfText(text: string | Iterable<string>, meter: Meter): Steps<number> {
+function* sumOfText(text: Text, meter: Meter): Steps<number> {
   let sum = 0;
   for (const piece of piecesOf(text)) {
     sum = hashOfText(sum, piece);
@@ -169,9 +172,12 @@ function* sumOfText(text: string | Iterable<string>, meter: Meter): Steps<number
   return sum;
 }
 
-function* piecesOf(text: string | Iterable<string>): Generator<string> {
-  const hasParts = typeof text === "object" && Symbol.iterator in Object(text);
-  for (const part of hasParts ? text : [text]) {
+function* piecesOf(textOf: Text): Generator<string> {
+  const partsOf = (): Iterable<string> => {
+    const text = textOf();
+    return typeof text === "object" && Symbol.iterator in Object(text) ? text : [text as string];
+  };
+  for (const part of partsInForm("values", partsOf)) {
     if (typeof part !== "string") {
       const found = silenceIfPromise(part) ? "a promise" : typeof part;
       throw new TypeError(`expected a text, got ${found}`);
