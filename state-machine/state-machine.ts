@@ -15,7 +15,7 @@ export interface StateMachine<S, R> {
   readonly initial: S;
   /**
    * A promise that `apply` never changes the state that it is given. Commands then go on while a
-   * snapshot or a digest is made, and a failed command runs only on the leader.
+   * snapshot or a seal is made, and a failed command runs only on the leader.
    */
   readonly isImmutable?: boolean | undefined;
   /**

@@ -63,7 +63,7 @@ export interface StoredMachine<R, V = null> {
    * image, and one is captured only for a server that needs it.
    */
   sync?(): Promise<void>;
-  /** With it, replicas compare their states, and raise an alarm if they differ. */
+  /** With it, replicas compare their states, and one that differs refuses clients. */
   readonly rangeDigests?: RangeDigests | undefined;
   /** What `read` and `stale` give, such as a connection that cannot write. */
   view?(): V;
