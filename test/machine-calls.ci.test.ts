@@ -1,10 +1,14 @@
 /** The table of docs/machine-calls.md, compared with what both servers do. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { backupServer, restoreDirectory, startServer } from "../shell/index.ts";
 import { freeMembers } from "./compatibility/embedded-fixtures.ts";
 import { Cluster } from "./portable/cluster.ts";
+import { inCluster } from "./seals/lives/lives.ts";
+import { inMemory, portable, type SiteMaker } from "./seals/lives/sites.ts";
+import { building, followersOf, refusing, serverOf } from "./seals/wrong.ts";
 import { owned } from "./shell/embed/servers.ts";
 import { newFolder } from "./tools/folders.ts";
 import { until } from "./tools/until.ts";
@@ -54,6 +58,25 @@ function recording({ refusesBad = true } = {}) {
     return all.filter((it, at) => it === "restore" || all.indexOf(it) === at).sort();
   };
   return { machine, taken };
+}
+
+/** What a follower calls after its seal has differed from that of the others. */
+function callsOfARebuild(site: SiteMaker) {
+  return inCluster({ site, size: 3 }, async (cluster) => {
+    const own = new Map(["a", "b", "c"].map((id) => [id, recording()]));
+    const digest = (state: Map<string, Date>) => [...state.keys()].join();
+    for (const [id, { machine }] of own)
+      await cluster.launch(
+        id,
+        building(() => machine, { digest }),
+      );
+    const [id] = (await followersOf(cluster)) as [string];
+    await serverOf(cluster, id).read((state: Map<string, Date>) => state.set("stray", new Date(0)));
+    own.get(id)!.taken();
+    await (await cluster.leader()).server.propose("a");
+    expect(await refusing(cluster)).toEqual([]);
+    return own.get(id)!.taken();
+  });
 }
 
 it("the full server calls what the table says", async () => {
@@ -140,10 +163,9 @@ it("the full server calls what the table says", async () => {
     await late.server.session().propose("c");
     return digests() !== before;
   });
-  seen["compares its state with other servers"] = comparing!
-    .taken()
-    .filter((it) => it !== "apply" && it !== "check");
+  seen["makes a seal"] = comparing!.taken().filter((it) => it !== "apply" && it !== "check");
 
+  seen["rebuilds its state after a wrong seal"] = await callsOfARebuild(inMemory);
   expect(seen).toEqual(documented(1));
 });
 
@@ -152,7 +174,7 @@ it("the portable server calls what the table says", async () => {
   const own = new Map(["a", "b", "c"].map((id) => [id, recording()]));
   const cluster = new Cluster(recording().machine);
   const start = (id: string, more = {}) =>
-    cluster.start(id, { machine: own.get(id)!.machine, ...more });
+    cluster.start(id, { machine: own.get(id)!.machine, digest: false, ...more });
   const restart = async (id: string, more = {}) => {
     await cluster.wait(cluster.at(id).stop());
     own.set(id, recording());
@@ -192,6 +214,15 @@ it("the portable server calls what the table says", async () => {
   while (cluster.at(id).status().snapshotIndex === snapshotIndex)
     await cluster.wait(leader.propose("y"));
   seen['stores a snapshot with `checkSnapshots: "round-trip"`'] = withoutCommands(taken(id));
+
+  await restart(id, { checkSnapshots: false, digest: undefined });
+  for (const other of own.keys()) if (other !== id) await restart(other, { digest: undefined });
+  await cluster.run(2000);
+  taken(id);
+  await cluster.wait((await cluster.leader()).propose("z"));
+  await cluster.run(2000);
+  seen["makes a seal"] = withoutCommands(taken(id));
+  seen["rebuilds its state after a wrong seal"] = await callsOfARebuild(portable);
 
   expect(seen).toEqual(documented(2));
 });

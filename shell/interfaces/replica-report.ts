@@ -14,7 +14,7 @@ export interface ReplicaReport {
   readonly version: number;
   /** The latest format of ledger records that it can read. A brief report need not say. */
   readonly ledgerFormat?: number;
-  /** It makes a snapshot that may block its event loop. */
+  /** It makes a snapshot or a seal that may block its event loop. */
   readonly mayPause?: boolean;
   /** Absent if it makes no seals. */
   readonly seals?: Note;

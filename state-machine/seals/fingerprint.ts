@@ -35,8 +35,9 @@ class Frame {
   kind = RECORD;
   owner: object = {};
   names: readonly string[] = [];
-  keys: Iterator<unknown> | undefined;
-  values: Iterator<unknown> | undefined;
+  /** The members of a Set, or the entries of a Map. */
+  items: Iterator<unknown> | undefined;
+  entry: readonly unknown[] = [];
   position = 0;
   size = 0;
   sum = 0;
@@ -54,8 +55,7 @@ class Frame {
     } else if (owner instanceof Map || owner instanceof Set) {
       this.kind = owner instanceof Map ? MAP : SET;
       this.size = (this.kind === MAP ? 2 : 1) * owner.size;
-      this.keys = owner.keys();
-      this.values = owner.values();
+      this.items = owner[Symbol.iterator]();
     } else {
       this.kind = RECORD;
       this.names = names ?? Object.keys(owner);
@@ -71,7 +71,9 @@ class Frame {
       this.key = hashOfText(1, name);
       return (this.owner as Fields)[name];
     }
-    return (this.kind === MAP && at % 2 === 1 ? this.values : this.keys)?.next().value;
+    if (this.kind === SET) return this.items?.next().value;
+    if (at % 2 === 0) this.entry = this.items?.next().value ?? [];
+    return this.entry[at % 2];
   }
 
   add(hash: number): void {
@@ -91,6 +93,35 @@ function hashOfLeaf(value: object, meter: Meter): number | undefined {
   return sum;
 }
 
+/** The names of the last row, with their hashes. The next row usually has the same. */
+const rowNames: string[] = [];
+const rowKeys: number[] = [];
+
+/** A quicker way to the hash of a small object without objects in it; undefined for any other. */
+function hashOfRow(row: object, meter: Meter): number | undefined {
+  if (Object.getPrototypeOf(row) !== Object.prototype) return undefined;
+  let sum = 0;
+  let count = 0;
+  let values = 0;
+  for (const name in row) {
+    const part = (row as Fields)[name];
+    if ((typeof part === "object" && part !== null) || values > LARGE) return undefined;
+    if (rowNames[count] !== name) {
+      rowNames[count] = name;
+      rowKeys[count] = hashOfText(1, name);
+    }
+    if (part !== undefined) sum = (sum + mix(rowKeys[count] as number, hashOfAtom(part))) | 0;
+    values += costOf(part);
+    count++;
+  }
+  meter.values += values;
+  return mix(RECORD, sum);
+}
+
+function costOf(part: unknown): number {
+  return typeof part === "string" ? 1 + (part.length >> 4) : 1;
+}
+
 /** Hashes an object as a tree, without recursion. */
 class Walk {
   hasCycle = false;
@@ -98,6 +129,7 @@ class Walk {
   /** The hash of an object that is not to be visited. */
   readonly #known: (part: object) => number | undefined;
   readonly #large: Map<object, number>;
+  readonly #isTree: boolean;
   readonly #deep = new Set<object>();
   readonly #frames = [new Frame()];
   #depth = 0;
@@ -105,6 +137,7 @@ class Walk {
   constructor(meter: Meter, large: Map<object, number>, known?: (part: object) => number) {
     this.#meter = meter;
     this.#large = large;
+    this.#isTree = known === undefined;
     this.#known = known ?? ((part) => large.get(part));
   }
 
@@ -128,9 +161,11 @@ class Walk {
         continue;
       }
       const part = frame.next();
-      meter.values += typeof part === "string" ? 1 + (part.length >> 4) : 1;
+      meter.values += costOf(part);
       if (typeof part === "object" && part !== null) {
-        const hash = hashOfLeaf(part, meter) ?? this.#known(part);
+        const mayBeRow = this.#isTree && frame.size > LARGE;
+        const row = mayBeRow ? hashOfRow(part, meter) : undefined;
+        const hash = row ?? hashOfLeaf(part, meter) ?? this.#known(part);
         if (hash === undefined) frame = this.#enter(part);
         else frame.add(hash);
       } else if (part !== undefined || frame.kind !== RECORD) frame.add(hashOfAtom(part));

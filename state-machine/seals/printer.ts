@@ -26,6 +26,7 @@ interface Job {
   readonly meter: Meter;
   readonly done: (result: Printed) => void;
   ms: number;
+  slices: number;
 }
 
 export class Printer<S> {
@@ -65,8 +66,7 @@ export class Printer<S> {
   /** Makes the first slice at once. */
   begin(held: Held<S>, from: string, done: (result: Printed) => void): void {
     const meter = new Meter();
-    this.#job = { steps: this.#sealer.print(held, meter, from), meter, done, ms: 0 };
-    this.isQuick = true;
+    this.#job = { steps: this.#sealer.print(held, meter, from), meter, done, ms: 0, slices: 0 };
     this.slice();
   }
 
@@ -81,8 +81,9 @@ export class Printer<S> {
       result = { error };
     }
     job.ms += this.#clocks.stopwatch() - began;
-    if (result === undefined) this.isQuick = false;
-    else this.#end(job, result);
+    this.isQuick = result !== undefined && job.slices === 0;
+    job.slices++;
+    if (result !== undefined) this.#end(job, result);
   }
 
   cancel(): void {

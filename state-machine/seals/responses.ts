@@ -42,7 +42,8 @@ function briefHashOf(value: unknown, depth: number): number {
   }
   if (value instanceof Map || value instanceof Set) return value.size;
   if (!isRecord(value)) return 0;
-  let [sum, count] = [0, 0];
+  let sum = 0;
+  let count = 0;
   for (const name in value) {
     const field = value[name];
     if (field === undefined) continue;

@@ -102,6 +102,12 @@ export class Seals<S> {
     return this.#soundness.isOld && !this.#isUseless ? IS_OLD : undefined;
   }
 
+  /** A seal of a large state is near. Listing the keys of one huge object blocks the server. */
+  get mayPause(): boolean {
+    const { call, own } = this.#attendance;
+    return call !== undefined && own.status === "waiting" && !this.#printer.isQuick;
+  }
+
   /** Whether reads must wait, because the state is being checked or is about to be rebuilt. */
   get isInDoubt(): boolean {
     return this.rebuild !== undefined || (this.#expected?.at ?? Infinity) <= this.#index;

@@ -46,7 +46,7 @@ describe("portable servers", () => {
     expect(alarms()).toEqual(Array(2).fill([expect.stringContaining(GATE)]));
     expect((await restart("a", true)).stale().ranking).toEqual([{ votes: 1 }]);
     for (const id of ["a", "c"]) await restart(id, false);
-    for (const name of ["tea", "tea"]) await vote(name);
+    for (const name of ["gin", "gin"]) await vote(name);
     expect(alarms()).toEqual([[], []]);
     for (const id of THREE) await cluster.wait(cluster.at(id).stop());
     for (const id of ["a", "b"]) await cluster.start(id);

@@ -71,6 +71,13 @@ it("prints are equal just if the states are, also after a snapshot", () => {
   fc.assert(property, { seed: SEED, numRuns: 500 });
 });
 
+it("a row of a long list counts like one of a short list", () => {
+  const rows = () => Array.from({ length: 100 }, (_, at) => ({ at, name: `${at}`, no: undefined }));
+  const withoutPrototypes = rows().map((row) => Object.assign(Object.create(null), row));
+  expect(kindOf(rows(), withoutPrototypes)).toBe("equal");
+  expect(kindOf(rows(), rows().with(70, { at: 70, name: "7", no: undefined }))).toBe("differs");
+});
+
 it("a field that only one `initial` has may be missing, or have been made by `apply`", () => {
   const next = printOf({ sum: 1, count: 2, notes: [] }, ["sum", "count", "notes"]);
   const kindBeside = (state: object) => likenessOf(printOf(state, ["sum"]), next).kind;
