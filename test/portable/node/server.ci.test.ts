@@ -62,7 +62,8 @@ it("a start that is refused, and a server that has failed, free the port and the
 
 it("a log that is cut short is refused, and both ways out of the message work", async () => {
   const { start, folder } = await cluster();
-  const lone = await start("a", { create: ["a"], snapshots: {} });
+  // Without seals, the last record of the log is a command.
+  const lone = await start("a", { create: ["a"], snapshots: {}, digest: false });
   for (const command of "123456") await commit([lone], command);
   await lone.stop();
   const log = join(folder, "a/log");

@@ -66,6 +66,7 @@ async function probe(leader: Server, follower: Server) {
   expect(await send("note"), "the stack has a margin").toMatchObject({ response: true });
   await send("differs");
   await until(() => leader.status().alarms?.some((it) => it.includes("states-differ")));
+  await until(() => follower.status().trouble?.includes("no majority agrees"));
   await send("mend");
 }
 
@@ -76,6 +77,7 @@ async function measure(site: Site, ids: readonly string[]) {
   const leader = await site.restart(ids);
   const servers = [...site.running.values()];
   await probe(leader, servers.find((it) => it !== leader)!);
+  await until(() => servers.every((it) => !it.status().trouble && !it.status().alarms));
   const off = offOn(leader);
   if (ids.length === IDS.length) await until(() => leader.status().machineVersion === 1);
   for (const server of servers) {
