@@ -65,8 +65,8 @@ it.each<[Kind, Kind]>([
     for (const server of servers) expect(server.status().alarms).toEqual([]);
   }
 
-  await write("before");
-  await until(() => servers.every((it) => it.status().snapshotIndex > 0));
+  // A leader keeps its log for the absent c until a second snapshot is due.
+  while (servers.some((it) => it.status().snapshotIndex === 0)) await write("before");
   servers.push(await start(other, "c"));
   await expectAgreement();
   await write("mixed");
