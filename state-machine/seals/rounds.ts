@@ -39,6 +39,7 @@ export class Rounds {
   readonly #id: ServerId;
   readonly #ballots = new Map<ServerId, Ballot>();
   readonly #hurriedFor = new Set<ServerId>();
+  #voters: readonly ServerId[] = [];
   #isHurried = false;
   #needsAnother = false;
   #answeredAt: number | undefined;
@@ -67,7 +68,8 @@ export class Rounds {
     if (answer.term !== this.term || answer.number < (last?.number ?? 0)) return;
     this.#answers.set(peer, answer);
     if (!isSameRound(answer, this.call) || answer.status === "waiting") return;
-    const isLate = !this.#ballots.has(peer) && this.call?.verdict?.by === "leader";
+    const isNewVote = !this.#ballots.has(peer) && this.#voters.includes(peer);
+    const isLate = isNewVote && this.call?.verdict?.by === "leader";
     if (isLate || answer.status === "missed") this.#needsAnother = true;
     this.#ballots.set(peer, answer);
     if (peer === this.#id && this.#answeredAt === undefined) {
@@ -93,11 +95,12 @@ export class Rounds {
   tick(state: State, facts: Facts): void {
     const { call } = this;
     const { now, patience } = facts;
+    this.#voters = configurationOf(state).voters;
     const isOverdue = now - (this.#answeredAt ?? now) >= patience;
     if (call && !call.verdict && this.#answeredAt !== undefined) {
       const verdict = verdictOf(this.#id, this.#ballots, configurationOf(state), isOverdue);
       if (verdict) this.call = { ...call, verdict };
-      if (verdict || !(isOverdue || this.#isHurried || this.#hasAllBallots(state))) return;
+      if (verdict || !(isOverdue || this.#isHurried || this.#hasAllBallots)) return;
     } else if (call && !call.verdict) return;
     if (now - (this.#answeredAt ?? -Infinity) < facts.restMs && !this.#isHurried) return;
     for (const id of this.#answers.keys())
@@ -105,8 +108,8 @@ export class Rounds {
     this.#begin(lastIndex(state.log), facts);
   }
 
-  #hasAllBallots(state: State): boolean {
-    return configurationOf(state).voters.every((id) => this.#ballots.has(id));
+  get #hasAllBallots(): boolean {
+    return this.#voters.every((id) => this.#ballots.has(id));
   }
 
   #begin(at: LogIndex, { changedAt, isOld }: Facts): void {
