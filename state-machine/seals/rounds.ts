@@ -68,9 +68,8 @@ export class Rounds {
     if (answer.term !== this.term || answer.number < (last?.number ?? 0)) return;
     this.#answers.set(peer, answer);
     if (!isSameRound(answer, this.call) || answer.status === "waiting") return;
-    const isNewVote = !this.#ballots.has(peer) && this.#voters.includes(peer);
-    const isLate = isNewVote && this.call?.verdict?.by === "leader";
-    if (isLate || answer.status === "missed") this.#needsAnother = true;
+    if (answer.status === "missed" || this.#outdatesVerdict(peer, answer))
+      this.#needsAnother = true;
     this.#ballots.set(peer, answer);
     if (peer === this.#id && this.#answeredAt === undefined) {
       this.#answeredAt = now;
@@ -106,6 +105,14 @@ export class Rounds {
     for (const id of this.#answers.keys())
       if (!isMember(configurationOf(state), id) && id !== this.#id) this.forget(id);
     this.#begin(lastIndex(state.log), facts);
+  }
+
+  /** Whether another round may end with a majority, where this one has not. */
+  #outdatesVerdict(peer: ServerId, { standing, seal }: Ballot): boolean {
+    const verdict = this.call?.verdict;
+    if (verdict === undefined || !this.#voters.includes(peer)) return false;
+    if (verdict.by !== "pardon") return verdict.by === "leader" && !this.#ballots.has(peer);
+    return standing === "sound" && !!seal && likenessOf(seal, verdict.seal).kind === "equal";
   }
 
   get #hasAllBallots(): boolean {

@@ -112,6 +112,7 @@ export class Soundness {
     const likeness = likenessOf(own, seal);
     const from = seal.from ?? "";
     if (likeness.kind === "unknown") return undefined;
+    if (by === "pardon" && likeness.kind !== "equal") return undefined;
     // A release without seals has stopped a server for its `digest` too.
     const binds = (!isOld && !this.isOld) || (this.#kind === "digest" && by !== "leader");
     if (likeness.kind === "differs") {

@@ -20,12 +20,14 @@ export interface Verdict {
   /**
    * Who has this seal. `majority`: a quorum has just this one. `tolerance`: no seal of a quorum
    * differs from it. `leader`: no quorum agrees, and only the leader's responses were acknowledged.
+   * `pardon`: a quorum has it, but all of them refuse, as after each has stood alone against a
+   * leader. They serve again, and nobody else stops before they have said so.
    */
-  readonly by: "majority" | "tolerance" | "leader";
+  readonly by: "majority" | "tolerance" | "leader" | "pardon";
 }
 
 /**
- * The seal that stands is always that of a server that serves, so no verdict stops them all.
+ * Only the seal of a server that serves stops another, so no verdict stops them all.
  * Undefined while there is none. With `isOverdue`, the voters without a ballot are not awaited.
  */
 export function verdictOf(
@@ -40,14 +42,16 @@ export function verdictOf(
   );
   const sound = votes.filter((it) => it.standing === "sound");
   const own = sound.find((it) => it.id === leader);
+  const saying = (kind: string, seal: Seal, among: typeof votes): ServerId[] =>
+    among.filter((it) => likenessOf(it.seal, seal).kind === kind).map((it) => it.id);
   for (const { seal } of own ? [own, ...sound] : sound) {
-    const saying = (kind: string, among: typeof votes): ServerId[] =>
-      among.filter((it) => likenessOf(it.seal, seal).kind === kind).map((it) => it.id);
-    const equal = saying("equal", votes);
+    const equal = saying("equal", seal, votes);
     if (isQuorum(configuration, equal)) return { seal, by: "majority" };
-    if (isQuorum(configuration, [...equal, ...saying("alike", sound)]))
+    if (isQuorum(configuration, [...equal, ...saying("alike", seal, sound)]))
       return { seal, by: "tolerance" };
   }
+  const shared = votes.find(({ seal }) => isQuorum(configuration, saying("equal", seal, votes)));
+  if (shared) return { seal: shared.seal, by: "pardon" };
   const voters = [...configuration.voters, ...configuration.outgoingVoters];
   if (own === undefined || !(isOverdue || voters.every((id) => ballots.has(id)))) return undefined;
   const isDisputed = votes.some((it) => likenessOf(it.seal, own.seal).kind === "differs");
