@@ -137,13 +137,13 @@ export const internals: WeakMap<object, Internals> = new WeakMap();
 export function withPromises<S, R, A>(
   server: RunningServer<S, R> & InnerServer<S, R>,
   leave: Effect.Effect<void>,
-  crash: () => Promise<void>,
+  close: () => Promise<void>,
   decode: (text: string) => A,
   logger: Logger | undefined,
 ): Omit<EmbeddedServer<S, R, string, A>, "whileLeader"> {
   let stopping: Promise<void> | null = null;
   const stop = (): Promise<void> => {
-    stopping ??= Effect.runPromise(leave).then(crash);
+    stopping ??= Effect.runPromise(leave).then(close);
     return stopping;
   };
   const inSession = proposer(server.session().propose);
@@ -164,7 +164,10 @@ export function withPromises<S, R, A>(
     ...membershipOf(server),
     failed: Effect.runPromise(server.failed),
     stop,
-    crash,
+    crash: () => {
+      server.inner.expectCrash();
+      return close();
+    },
     [Symbol.asyncDispose]: stop,
   };
 }

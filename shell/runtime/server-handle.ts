@@ -67,6 +67,7 @@ export function serverOf<S, R>(
     checksRoundTrip: driver.checksRoundTrip,
     snapshotFailed: (error) => driver.snapshotFailed(error),
     ...endings,
+    expectCrash: () => driver.expectCrash(),
     settle: Effect.callback((resume) => {
       const done = (): void => resume(Effect.void);
       if (driver.hasStopped) done();
