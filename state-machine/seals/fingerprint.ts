@@ -52,8 +52,8 @@ class Frame {
     if (Array.isArray(owner)) {
       this.kind = LIST;
       this.size = owner.length;
-    } else if (owner instanceof Map || owner instanceof Set) {
-      this.kind = owner instanceof Map ? MAP : SET;
+    } else if (isA(owner, Map) || isA(owner, Set)) {
+      this.kind = isA(owner, Map) ? MAP : SET;
       this.size = (this.kind === MAP ? 2 : 1) * owner.size;
       this.items = owner[Symbol.iterator]();
     } else {
@@ -85,8 +85,8 @@ class Frame {
 
 /** The hash of an object that has no parts to visit; undefined for any other. */
 function hashOfLeaf(value: object, meter: Meter): number | undefined {
-  if (value instanceof Date) return mix(15, hashOfAtom(value.getTime()));
-  if (!(value instanceof Uint8Array)) return undefined;
+  if (isA(value, Date)) return mix(15, hashOfAtom(value.getTime()));
+  if (!isA(value, Uint8Array)) return undefined;
   meter.values += value.length >> 4;
   let sum = 16;
   for (let at = 0; at < value.length; at++) sum = mix(sum, value[at] as number);
@@ -212,7 +212,14 @@ function* sumOfGraph(root: object, names: readonly string[], meter: Meter): Step
 
 export function isRecord(value: unknown): value is Fields {
   if (typeof value !== "object" || value === null) return false;
-  return (Object.getPrototypeOf(value) ?? Object.prototype) === Object.prototype;
+  const prototype: unknown = Object.getPrototypeOf(value) ?? Object.prototype;
+  return prototype === Object.prototype || Object.getPrototypeOf(prototype) === null;
+}
+
+/** Unlike `instanceof`, this knows another realm, like that of `structuredClone` under Jest. */
+export function isA<T>(value: object, kind: { prototype: T; name: string }): value is T & object {
+  if (value instanceof Object) return value instanceof (kind as never);
+  return Object.prototype.toString.call(value) === `[object ${kind.name}]`;
 }
 
 export interface Fingerprint {

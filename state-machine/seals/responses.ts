@@ -1,6 +1,6 @@
 /** The hashes of a state machine's latest responses. */
 import type { LogIndex } from "../../kernel/index.ts";
-import { isRecord } from "./fingerprint.ts";
+import { isA, isRecord } from "./fingerprint.ts";
 import { hashOfAtom, hashOfText, mix } from "./hashes.ts";
 
 const KEPT = 32;
@@ -40,7 +40,7 @@ function briefHashOf(value: unknown, depth: number): number {
       hash = mix(hash, briefHashOf(value[at], depth - 1));
     return hash;
   }
-  if (value instanceof Map || value instanceof Set) return value.size;
+  if (isA(value, Map) || isA(value, Set)) return value.size;
   if (!isRecord(value)) return 0;
   let sum = 0;
   let count = 0;
