@@ -1,24 +1,15 @@
-/** Outcomes and digests, model-checked. Each planted bug must show in the same bounds. */
+/** Outcomes, model-checked. Each planted bug must show in the same bounds. */
 import { readFileSync } from "node:fs";
 import { build } from "esbuild";
 import { expect, it } from "vitest";
 import { checkProtocol, formatCounterexample } from "../../../model-checker/index.ts";
-import { digests } from "../replica/digest-model.ts";
 import { outcomes } from "./model.ts";
 import { AGREED, HEALTHY, NOTICED, PAST, SCOPES, SETTLED_PAST } from "./scopes.ts";
 
-const DIGESTS = {
-  "three voters": { voters: ["a", "b", "c"], learners: [] },
-  "two voters and a learner": { voters: ["a", "b"], learners: ["c"] },
-};
-const CHECKS = { ...SCOPES, ...DIGESTS };
-type Name = keyof typeof CHECKS;
+type Name = keyof typeof SCOPES;
 
-async function check(name: Name, models = { outcomes, digests }) {
-  const scope = CHECKS[name];
-  const protocol = (
-    "voters" in scope ? models.digests(scope.voters, scope.learners) : models.outcomes(scope)
-  ) as Parameters<typeof checkProtocol>[0];
+async function check(name: Name, model = { outcomes }) {
+  const protocol = model.outcomes(SCOPES[name]);
   const result = await checkProtocol(protocol, { network: "unordered-duplicating" });
   const { violation } = result;
   return {
@@ -27,7 +18,7 @@ async function check(name: Name, models = { outcomes, digests }) {
   };
 }
 
-it.each(Object.keys(CHECKS) as Name[])("all holds of %s", async (name) => {
+it.each(Object.keys(SCOPES) as Name[])("all holds of %s", async (name) => {
   const { story, verdict, unreached, gaps } = await check(name);
   expect({ story, verdict, unreached, gaps }).toEqual({
     story: null,
@@ -47,7 +38,7 @@ interface Bug {
   readonly breaks: string;
 }
 
-/** The models around a copy of the source that has the bug. */
+/** The model around a copy of the source that has the bug. */
 async function planted({ file, from, to }: Bug) {
   const edit = ({ path }: { path: string }) => {
     const text = readFileSync(path, "utf8");
@@ -56,7 +47,7 @@ async function planted({ file, from, to }: Bug) {
   };
   const { outputFiles } = await build({
     stdin: {
-      contents: 'export * from "./model.ts"; export * from "../replica/digest-model.ts";',
+      contents: 'export * from "./model.ts";',
       resolveDir: import.meta.dirname,
     },
     ...{ bundle: true, write: false, format: "esm", platform: "node" },
@@ -239,30 +230,6 @@ const bugs: readonly Bug[] = [
     to: "index, machine.version)",
     scope: "a new version",
     breaks: PAST,
-  },
-  {
-    what: "one peer's word stops a replica",
-    file: "digests.ts",
-    from: "differing, decided: null }",
-    to: "differing, decided: differing[0] ? { index: 1, agrees: false } : null }",
-    scope: "three voters",
-    breaks: "no right replica stops",
-  },
-  {
-    what: "schemes are ignored",
-    file: "digests.ts",
-    from: "it.scheme === scheme",
-    to: "true",
-    scope: "three voters",
-    breaks: "an alarm has a cause",
-  },
-  {
-    what: "learners vote",
-    file: "digests.ts",
-    from: "!isQuorum(configuration, ids)",
-    to: "ids.length < 2",
-    scope: "two voters and a learner",
-    breaks: "no right replica stops",
   },
 ];
 
