@@ -38,6 +38,7 @@ const COUNTERS: Readonly<Record<FaultKind, string>> = {
   "leader-change": "leadership transfers",
   "settings-change": "settings changed",
   suspend: "suspends",
+  divergence: "states that differ",
 };
 
 /** What the runs of a state machine should reach, beside their faults. */

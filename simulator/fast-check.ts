@@ -44,6 +44,7 @@ import {
 } from "./options.ts";
 import {
   allFaults,
+  assertRepeated,
   CLOCK_JUMPS,
   type ClientOperation,
   clientTime,
@@ -51,6 +52,7 @@ import {
   type DraftOperation,
   type Fault,
   LONGEST_FAULT,
+  notesOnToken,
   type Plan,
   planOf,
   textsOf,
@@ -286,11 +288,17 @@ function propertyOf<S, R>(
     const finished = first ? runDraft(system, draft) : attempt(draft);
     const { run, plan } = finished;
     const { finding } = run;
-    if (finding === null) return;
+    if (finding === null) return assertRepeated(options.replay);
     failures.set(draft, finished);
     const notes = first ? [noteOnShrinking(plan, first)] : notesOnRepeat(system, finished);
     const repeat = "await fc.assert(clusterProperty(machine, OPTIONS))";
-    throw new SimulationError(finding, run, plan, notes, repeat);
+    throw new SimulationError(
+      finding,
+      run,
+      plan,
+      [...notes, ...notesOnToken(options.replay)],
+      repeat,
+    );
   });
   return Object.assign(property, { coverage: () => counter.coverageOf(wanted) });
 }

@@ -43,7 +43,7 @@ const DRILLS = {
   "swapped-disks": "two servers start on each other's disks",
   "cut-log": "the log of a stopped server loses its end",
   "damaged-file": "a file of a stopped server is changed or cut short",
-  "wrong-state": "the state of one replica changes without a command",
+  "wrong-state": "one server gets another state, through other code, a reader or a made-up value",
   outage: "one server is down or cut off, or its disk hangs, until the others have served",
   "catch-up": "a follower falls behind the log, and needs a snapshot while faults go on",
   backlog: "a follower falls behind with `apply`, and then the leader goes away",

@@ -22,6 +22,7 @@ export const faultKinds = {
   "leader-change": "the leader is asked to hand leadership over",
   "settings-change": "servers restart without leases and CheckQuorum, and with shorter timeouts",
   suspend: "the machine of a server sleeps, and its monotonic clock stands still",
+  divergence: "one server gets another state, through other code, a reader or a made-up value",
 } as const;
 
 export type FaultKind = keyof typeof faultKinds;
@@ -184,6 +185,21 @@ function drawLeaseFault(seed: number, at: number, faults: readonly FaultKind[]):
   return [{ kind, at: at + below(40), lasts: LONGEST_FAULT - below(500), pick: 2 * below(500) }];
 }
 
+/** It makes a run longer, so only this share of the runs has one. */
+const DIVERGENCE_CHANCE = 0.125;
+
+/** It also has a separate PRNG. */
+function drawDivergence(
+  seed: number,
+  span: number,
+  faults: readonly FaultKind[],
+): readonly Fault[] {
+  const random = randomNumbers(seed ^ 0x2545f491);
+  const below = (end: number): number => Math.floor(random() * end);
+  if (!faults.includes("divergence") || random() >= DIVERGENCE_CHANCE) return [];
+  return [{ kind: "divergence", at: below(span), lasts: 1, pick: below(1000) }];
+}
+
 /**
  * Some upgrades and rollbacks, then a rolling upgrade, and some rollbacks that may come too late.
  * It also has a separate PRNG.
@@ -261,7 +277,8 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
     return { at, client, command: null, draw };
   });
   // Swarm testing: each run omits some kinds, so that the others also occur alone.
-  const kinds = faults.filter((kind) => !LEASE_FAULTS.includes(kind) && random() < 0.5);
+  const common = faults.filter((kind) => !LEASE_FAULTS.includes(kind) && kind !== "divergence");
+  const kinds = common.filter(() => random() < 0.5);
   const count = kinds.length === 0 ? 0 : below(Math.ceil(span / 200) + 2);
   const drawn = Array.from({ length: count }, (): Fault => {
     const lasts = 20 + below(LONGEST_FAULT);
@@ -274,9 +291,8 @@ export function drawPlan(settings: PlanSettings, seed: number): Plan {
     // An even number chooses the leader.
     return { kind, at: burst + below(40), lasts, pick: 2 * below(500) };
   });
-  const all = [...drawn, ...together, ...drawLeaseFault(seed, burst, faults)].sort(
-    (a, b) => a.at - b.at,
-  );
+  const apart = [...drawLeaseFault(seed, burst, faults), ...drawDivergence(seed, span, faults)];
+  const all = [...drawn, ...together, ...apart].sort((a, b) => a.at - b.at);
   const upgrade = settings.hasUpgrade && { deployments: drawDeployments(seed, servers + 1, span) };
   const plan = { seed, servers, leases, orders: operations, faults: all, ...upgrade };
   if (settings.incidents === undefined) return plan;
@@ -301,8 +317,29 @@ function checked(command: string): string {
   return command;
 }
 
-/** The first character of a token is its format. Only the second has incidents. */
-const FORMATS = { drivers: "1", servers: "2" };
+/** The first character of a token is its format. Only that of `servers` has incidents. */
+const FORMATS = { drivers: "3", servers: "4" };
+/** These hold the same plans. But their servers had no seals, and so other logs and messages. */
+const EARLIER_FORMATS = { drivers: "1", servers: "2" };
+
+const NOT_REPEATED =
+  "this token is from quorate 0.10.0 or earlier. Its requests and faults now meet other timing";
+
+function isEarlier(token: string | undefined): boolean {
+  return Object.values(EARLIER_FORMATS).includes(token?.charAt(0) ?? "");
+}
+
+/** What the report of a failure must say of the token that was replayed, if there is one. */
+export function notesOnToken(token: string | undefined): readonly string[] {
+  return isEarlier(token) ? [`This run may not be the one that failed: ${NOT_REPEATED}.`] : [];
+}
+
+/** Throws RangeError if a pass of this token's run says nothing of its failure. */
+export function assertRepeated(token: string | undefined): void {
+  if (!isEarlier(token)) return;
+  const advice = "So its pass does not show that the failure is gone. Run without `replay`";
+  throw new RangeError(`replay: ${NOT_REPEATED}. ${advice}`);
+}
 
 export function tokenOf(plan: Plan<string>): string {
   const { seed, servers, leases, orders: operations, faults, deployments, incidents } = plan;
@@ -341,7 +378,8 @@ export function planOf<K extends string = never>(
   const wrong = (why: string): RangeError => {
     return new RangeError(`replay: ${why}; copy the whole token that a failure printed`);
   };
-  if (typeof token !== "string" || !Object.values(FORMATS).includes(token.charAt(0)))
+  const formats = [FORMATS, EARLIER_FORMATS];
+  if (typeof token !== "string" || !formats.flatMap(Object.values).includes(token.charAt(0)))
     throw wrong("this is no token of this version of quorate");
   try {
     const text = inflateRawSync(Buffer.from(token.slice(1), "base64url")).toString();
@@ -361,7 +399,7 @@ export function planOf<K extends string = never>(
         deployments: deployments.map(([kind, at, server]: never[]) => ({ kind, at, server })),
       }),
     };
-    if (token.startsWith(FORMATS.drivers)) return plan;
+    if (formats.some(({ drivers }) => token.startsWith(drivers))) return plan;
     return { ...plan, incidents: faultsOf(incidents, allIncidents) };
   } catch {
     throw wrong("the token is damaged");

@@ -30,7 +30,14 @@ import {
   type DepthOptions,
   serverSettingsOf,
 } from "./options.ts";
-import { type CommandsOf, drawPlan, type Plan, planOf } from "./plan.ts";
+import {
+  assertRepeated,
+  type CommandsOf,
+  drawPlan,
+  notesOnToken,
+  type Plan,
+  planOf,
+} from "./plan.ts";
 import { runPlan } from "./run.ts";
 import { shrink } from "./shrink.ts";
 import { noteOnShrinking, notesOnRepeat, shrunkRun } from "./shrunk-run.ts";
@@ -133,7 +140,7 @@ export function simulate<S, R>(machine: object, given: { readonly commands: unkn
     assertSimulatable(system);
     const { replay } = options;
     return withPurityChecks(() => {
-      if (replay !== undefined) return replayed(system, planOf(replay));
+      if (replay !== undefined) return replayed(system, replay);
       return simulated(system, options, new Gaps(system, translation.fitsOldSchema));
     });
   } catch (error) {
@@ -195,9 +202,11 @@ function hashAfter(hash: string, next: string): string {
     .padStart(16, "0");
 }
 
-function replayed<S, R>(system: SystemUnderTest<S, R>, plan: Plan): Simulation {
+function replayed<S, R>(system: SystemUnderTest<S, R>, token: string): Simulation {
+  const plan = planOf(token);
   const run = runPlan(system, plan);
-  if (run.finding !== null) throw new SimulationError(run.finding, run, plan);
+  if (run.finding !== null) throw new SimulationError(run.finding, run, plan, notesOnToken(token));
+  assertRepeated(token);
   const { hash, counts, milliseconds } = run;
   const checked = checkedOf(system);
   return { seed: plan.seed, runs: 1, checked, hash, counts, milliseconds };

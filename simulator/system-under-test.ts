@@ -32,6 +32,8 @@ export interface DiskBugs {
 export interface Bugs extends DiskBugs {
   /** A host ends leases by its monotonic clock alone, which is paused in a suspend. */
   readonly ignoresWallClock?: boolean;
+  /** Bare drivers do not compare their states. */
+  readonly makesNoSeals?: boolean;
   /** A kernel with a bug. */
   readonly kernel?: KernelCode & { readonly withSessions?: typeof withSessions };
   readonly timing?: Partial<Timing>;

@@ -11,7 +11,7 @@ import type {
 } from "../../state-machine/command-forms.ts";
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { CoverageCounter, type Covered } from "../coverage.ts";
-import { planOf } from "../plan.ts";
+import { assertRepeated, notesOnToken, planOf } from "../plan.ts";
 import type { SimulatedCluster } from "./api.ts";
 import { errorOf, failedOf, shrunkError } from "./failure.ts";
 import {
@@ -91,7 +91,9 @@ export function applicationProperty<S, R, K extends CommandForm = undefined>(
     const failed = failedOf(plan, run) ?? (await secondLook.atChecks(plan, run));
     // A run that has passed on nothing is no witness.
     if (application.conditions.size > conditions) passed = null;
-    if (failed) throw replayed ? errorOf(failed) : await shrunkError(application, failed, passed);
+    if (failed && replayed) throw errorOf(failed, notesOnToken(replay));
+    if (failed) throw await shrunkError(application, failed, passed);
+    assertRepeated(replay);
     const idle = await secondLook.atWork(plan, run);
     if (idle) throw errorOf(idle);
     passed = plan;

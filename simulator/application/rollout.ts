@@ -56,11 +56,17 @@ export class Rollout {
     for (const id of ids) await this.#restart(id, "upgrade");
   }
 
+  /** Servers notice a changed machine by their seals, but cannot say which command shows it. */
+  explained(finding: Finding | null): Finding | null {
+    if (finding !== null && finding.rule !== "Replicas Agree") return finding;
+    return this.#compareMachines() ?? finding;
+  }
+
   /**
    * A restarted server replays its log with the new code. So the servers may end with equal states,
    * although the new machine has changed what the old one has answered. Null if it changes nothing.
    */
-  compareMachines(): Finding | null {
+  #compareMachines(): Finding | null {
     if (this.#old.machine === this.#new.machine) return null;
     const [old, next] = [this.#old, this.#new].map(({ machine }) =>
       textFormOf(machineOf(machine, "n1")),

@@ -142,7 +142,7 @@ class TestRun {
       await this.#stop();
       return {
         ...run,
-        finding: run.finding ?? this.#rollout?.compareMachines() ?? null,
+        finding: this.#rollout ? this.#rollout.explained(run.finding) : run.finding,
         steps,
         realIo: watch.found,
         workload: recorder.workload,

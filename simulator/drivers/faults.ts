@@ -58,7 +58,7 @@ export class Faults<S, R> {
   }
 
   /** Which server a fault hits. Half of the faults hit the leader, which has most to lose. */
-  #targetOf({ pick }: Fault): Server<S, R> {
+  targetOf({ pick }: Fault): Server<S, R> {
     const { servers } = this.#cluster;
     const leader = pick % 2 === 0 ? this.#cluster.leader() : undefined;
     return leader ?? (servers[(pick >> 1) % servers.length] as Server<S, R>);
@@ -66,7 +66,7 @@ export class Faults<S, R> {
 
   /** Begins a fault, which ends by itself. */
   begin(fault: Fault): void {
-    const server = this.#targetOf(fault);
+    const server = this.targetOf(fault);
     const active = { fault, server: server.id };
     const { kind, pick, lasts } = fault;
     this.#injector.begin(active);

@@ -1,10 +1,9 @@
-/**
- * Runs a plan on bare drivers, without storage, transport or identity. That is fast, and it is what
- * the tokens of format 1 stand for.
- */
+/** Runs a plan on bare drivers, without storage, transport or identity. That is fast. */
+
 import { createHash } from "node:crypto";
 import { configurationOf, type ServerId } from "../../kernel/index.ts";
 import type { Journal } from "../../shell/interfaces/services.ts";
+import { tagOfMessage } from "../../shell/participation/codes.ts";
 import type { SessionResponse, Sessions } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Finding } from "../agreement.ts";
@@ -13,12 +12,14 @@ import { EventQueue } from "../event-queue.ts";
 import { type Counts, FaultInjector } from "../fault-injector.ts";
 import { shown } from "../format.ts";
 import { MachineChecker } from "../machine-checker.ts";
-import type { Plan } from "../plan.ts";
+import type { Fault, Plan } from "../plan.ts";
 import type { Line, Run } from "../result.ts";
 import type { SystemUnderTest } from "../system-under-test.ts";
 import { Cluster, type HostObserver, type Server } from "./cluster.ts";
 import { Deployments } from "./deployments.ts";
+import { Divergence } from "./divergence.ts";
 import { type FaultContext, Faults } from "./faults.ts";
+import { Marks } from "./marks.ts";
 
 type Journaled = Parameters<(typeof Journal.Service)["stepped"]>;
 type Outer<S> = Server<Sessions<S>, SessionResponse<string>>;
@@ -58,6 +59,7 @@ export class DriverRun<S, R> {
   readonly #cluster: ObservedCluster<S>;
   readonly #faults: Faults<Sessions<S>, SessionResponse<string>>;
   readonly #deployments: Deployments<Sessions<S>, SessionResponse<string>> | null;
+  readonly #divergence: Divergence<Sessions<S>, SessionResponse<string>> | undefined;
   readonly #ids: readonly ServerId[];
   readonly #operations: Operation[] = [];
   readonly #hash = createHash("sha256");
@@ -78,9 +80,17 @@ export class DriverRun<S, R> {
     this.#injector = new FaultInjector(plan.seed, this.#ids, (name) => this.#count(name));
     this.#checker = new MachineChecker(system, (it) => this.#findings.push(it));
     const { upgradeFrom } = system;
-    const { kernel, timing } = system.bugs ?? {};
+    const { kernel, timing, makesNoSeals } = system.bugs ?? {};
+    const marks = new Marks<Sessions<S>>();
     this.#cluster = new ObservedCluster({
-      machineOf: () => this.#checker.machineForServer(),
+      machineOf: (id) =>
+        marks.around(
+          this.#checker.machineForServer(),
+          (at) => this.#divergence?.markAt(id, at) ?? 0,
+        ),
+      sealerOf: (textOf) =>
+        makesNoSeals ? null : marks.sealer(textOf, () => this.#count("seals")),
+      onApplied: (id, state) => this.#divergence?.read(id, state),
       earlierMachineOf: upgradeFrom && (() => this.#checker.earlierMachineForServer()),
       show: ({ machine }) => shown(machine),
       servers: plan.servers,
@@ -103,6 +113,8 @@ export class DriverRun<S, R> {
     this.#deployments = upgradeFrom
       ? new Deployments(context, plan.deployments ?? [], endOf(plan))
       : null;
+    // The earlier release could not read a snapshot with a mark.
+    this.#divergence = upgradeFrom ? undefined : new Divergence(context, marks);
     this.#cluster.onStep = (server, step) => this.#observe(server, step);
     this.#cluster.agreement.onStep = (step) => {
       this.#hash.update(step.text);
@@ -115,7 +127,7 @@ export class DriverRun<S, R> {
     const machine = this.#checker.machineForServer();
     this.#checker.begin(machine);
     if (this.#findings.length === 0) {
-      for (const fault of faults) this.#events.after(fault.at, () => this.#faults.begin(fault));
+      for (const fault of faults) this.#events.after(fault.at, () => this.#begin(fault));
       const clients = new Set(planned.map(({ client }) => client));
       this.#clients = [...clients].sort((a, b) => a - b).map((at) => this.#client(at));
       const end = endOf(this.#plan);
@@ -132,6 +144,11 @@ export class DriverRun<S, R> {
       lines: this.#lines,
       milliseconds: this.#events.now,
     };
+  }
+
+  #begin(fault: Fault): void {
+    if (fault.kind !== "divergence") this.#faults.begin(fault);
+    else this.#divergence?.begin(fault, this.#faults.targetOf(fault));
   }
 
   get #finding(): Finding | null {
@@ -155,16 +172,32 @@ export class DriverRun<S, R> {
     if (this.#finding !== null) return true;
     const { now } = this.#events;
     if (now < end) return false;
+    const divergence = this.#divergence?.isActive ? this.#divergence : undefined;
     const isIdle = this.#injector.isIdle && this.#clients.every((it) => it.isDone);
-    if (isIdle && this.#isUpgraded() && this.#hasCaughtUp() && !this.#withOpenRequest())
-      return true;
+    if (divergence) {
+      const isCalm = this.#injector.isIdle && (!this.#cluster.leader() || this.#hasCaughtUp());
+      if (isCalm && divergence.unfinished === null) divergence.mend();
+    } else if (isIdle && this.#isUpgraded() && this.#hasCaughtUp() && !this.#withOpenRequest())
+      return this.#checkAlarms();
     if (now < end + TIME_TO_RECOVER) return false;
     const since = `${TIME_TO_RECOVER / 1000} s after the last fault`;
     this.#findings.push({ rule: "Progress", what: `${this.#unfinished()}, ${since}`, details: [] });
     return true;
   }
 
+  /** Seals have compared states that `Agreement` has found equal, so no alarm has a cause. */
+  #checkAlarms(): true {
+    for (const { id, driver } of this.#cluster.servers) {
+      const alarm = driver?.status.alarms?.find((it) => tagOfMessage(it) === "states-differ");
+      const what = `${id} has no cause for this: ${alarm}`;
+      if (alarm !== undefined) this.#findings.push({ rule: "Servers Run", what, details: [] });
+    }
+    return true;
+  }
+
   #unfinished(): string {
+    const ofSeals = this.#divergence?.isActive && this.#divergence.unfinished;
+    if (ofSeals) return ofSeals;
     const [waiting] = this.#unanswered;
     if (waiting) return `${waiting.client} gets no answer to ${waiting.command ?? "a read"}`;
     if (!this.#isUpgraded()) return "the version of the machine does not come into force";
@@ -282,8 +315,10 @@ export class DriverRun<S, R> {
 
   #observe({ id }: Outer<S>, [event, state, effects]: Journaled): void {
     this.#hash.update(`${this.#events.now} ${id} ${JSON.stringify(event)}\n`);
+    if (state.role.kind === "leader") this.#divergence?.leads(id);
     for (const effect of effects) {
       if (effect.kind !== "install-snapshot") continue;
+      this.#divergence?.installs(id);
       this.#count("snapshots installed");
       this.#trace(`${id} installs a snapshot of entry ${effect.snapshot.lastIndex}`);
     }

@@ -118,6 +118,7 @@ export abstract class Cluster {
       inner,
       originalOf: (response) => checker.originalOf(response),
       isEarlier,
+      hasTwoMachines: this.hasEarlierMachine,
       version,
       faults,
       onAttempt,

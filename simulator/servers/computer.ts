@@ -33,7 +33,7 @@ export class Computer {
   readonly site: Cluster;
   readonly clock: Clock;
   readonly drive: FaultyDrive;
-  readonly faults: MachineFaults = { givesNoSnapshot: false, skews: false, applyMs: 0 };
+  readonly faults: MachineFaults = { givesNoSnapshot: false, skews: null, applyMs: 0 };
   volume: Volume;
   settings: Settings;
   /** Its option `members`, if that is not the list of all servers. */

@@ -1,6 +1,5 @@
 /** The incidents that begin in a healthy cluster. Each ends when the operator has mended it. */
 
-import { tagOfMessage } from "../../shell/participation/codes.ts";
 import type { DrillKind } from "../incidents.ts";
 import { File } from "../world/disk.ts";
 import type { Computer } from "./computer.ts";
@@ -19,6 +18,7 @@ import {
   segmentsOn,
   type Volume,
 } from "./volume.ts";
+import { skewState } from "./wrong-state.ts";
 
 /** Within so many milliseconds, says the manual, all peers have stored what they saw of a write. */
 const MARKS_MS = 1100;
@@ -214,24 +214,6 @@ function* cutLog(fault: FaultContext): Script {
   mount(fault, target, volume, true);
   // The last record may be one that the server has not yet reported as durable.
   yield* untilBack(fault);
-}
-
-function* skewState(fault: FaultContext): Script {
-  const { stage, site, target, lasts } = fault;
-  const { digest, form } = site.program;
-  const isCompared = digest !== "none" && !(form === "stored" && site.hasEarlierMachine);
-  if (!isSpare(fault) || !isCompared) return skip(fault);
-  stage.trace(`the state of ${target.id} goes wrong`, "wrong states");
-  target.faults.skews = true;
-  site.blame(target, { kind: "state", noticedAt: Number.POSITIVE_INFINITY });
-  yield* stage.expect(() => {
-    const { run } = target;
-    const hasStopped = tagOfMessage(run?.status?.trouble ?? "") === "wrong-machine";
-    const hasNoticed = run?.differs && (hasStopped || digest !== "function");
-    return !hasNoticed && `${target.id} goes on as if it agreed`;
-  });
-  site.blame(target, { kind: "state", noticedAt: stage.now + lasts });
-  yield* untilMended(site);
 }
 
 export const DRILLS: Readonly<

@@ -157,6 +157,8 @@ const SCRIPTS: Readonly<Record<FaultKind, (fault: FaultContext, active: ActiveFa
   "leader-change": changeLeader,
   "settings-change": changeSettings,
   suspend,
+  // Whole servers have the drill `wrong-state` for that.
+  *divergence() {},
 };
 
 export function* suffer(site: Site, planned: Fault): Script {

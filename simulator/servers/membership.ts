@@ -162,7 +162,7 @@ export function* bringBack(site: Site, computer: Computer, chance: Chance, leave
   stage.trace(`${id} gets an empty disk, and keeps its name`, "names that return");
   computer.end("kill");
   computer.volume = emptyVolume();
-  computer.faults.skews = false;
+  computer.faults.skews = null;
   computer.start();
   const work = (it: Server, options: CallOptions) =>
     leaves

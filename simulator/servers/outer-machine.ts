@@ -15,6 +15,7 @@ import type {
   StateMachine,
 } from "../../state-machine/index.ts";
 import { inForm } from "../../state-machine/snapshot-form.ts";
+import type { RangeDigest } from "../../state-machine/stored-machine.ts";
 import { textOf as dataText } from "../../state-machine/text-of.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Machine } from "../machine-checker.ts";
@@ -36,12 +37,14 @@ export interface OuterState {
   scratches: number;
   /** What `afterRestore` was given. */
   floor: number;
-  /** Only a fault sets it. */
-  isSkewed: boolean;
+  /** It is 0 unless a fault has set it. */
+  skew: number;
 }
 
 export interface Response {
   readonly index: LogIndex;
+  /** The seal of an own snapshot differs only together with a response. */
+  readonly skew: number;
   readonly mended: readonly LogIndex[];
   readonly inner: SessionResponse<string> | null;
   /** The response of the machine under test, of which `inner` has the text. */
@@ -59,7 +62,8 @@ export interface Attempt {
 
 export interface MachineFaults {
   givesNoSnapshot: boolean;
-  skews: boolean;
+  /** Gives the `skew` that a command leaves, if the state has none. */
+  skews: (() => number) | null;
   /** For so many milliseconds each command blocks the event loop. */
   applyMs: number;
 }
@@ -69,6 +73,8 @@ export interface Release {
   readonly inner: Machine<unknown>;
   readonly originalOf: (response: SessionResponse<string>) => unknown;
   readonly isEarlier: boolean;
+  /** The machine under test has two releases, which may write one state in two ways. */
+  readonly hasTwoMachines: boolean;
   readonly version: number;
   /** Stands for the text of its `apply`. */
   readonly source: string;
@@ -117,9 +123,10 @@ function change(
   if (call.kind === "mended") state.mended = [...state.mended, index];
   else state.last = index;
   if (step !== null) state.inner = step.state;
-  if (release.faults.skews) state.isSkewed = true;
+  state.skew ||= release.faults.skews?.() ?? 0;
   return {
     index,
+    skew: state.skew,
     mended: state.mended,
     inner: step?.response ?? null,
     original: originalIn(release, step),
@@ -151,7 +158,7 @@ function stateOf({ inner }: Release, text: string): OuterState {
 }
 
 function initialOf({ inner }: Release): OuterState {
-  return { inner: inner.initial, last: 0, mended: [], scratches: 0, floor: 0, isSkewed: false };
+  return { inner: inner.initial, last: 0, mended: [], scratches: 0, floor: 0, skew: 0 };
 }
 
 function check(command: string): string | null {
@@ -211,7 +218,9 @@ function inSqlite(release: Release, folder: string): object {
     release.onCapture();
     return machine.capture();
   };
-  return { ...machine, capture };
+  if (!release.hasTwoMachines) return { ...machine, capture };
+  const of = (): RangeDigest => ({ digest: ownText(stateIn(release, machine.view?.())), next: "" });
+  return { ...machine, capture, rangeDigests: { scheme: "own text", of } };
 }
 
 /** The state that `view` shows, which a server has given to a reader. */

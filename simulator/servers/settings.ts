@@ -12,7 +12,7 @@ export interface Program {
   readonly form: "immutable" | "in-place" | "stored";
   /** One that may change in place does so only before a throw, and otherwise gives new states. */
   readonly isMostlyPure: boolean;
-  readonly digest: "snapshot" | "function" | "none";
+  readonly digest: "snapshot" | "function";
   /** Characters that make each snapshot longer than one chunk. */
   readonly ballast: number;
   /** Its later release declares a version, even if the machine under test has none. */
@@ -40,7 +40,7 @@ export function drawProgram({ plan }: Stage, chance: Chance, fixed?: Program["fo
   const hasBackup = plan.incidents?.some(({ kind }) => kind === "backup");
   const drawn = chance.pick(["immutable", "in-place", "stored"]);
   const form = fixed ?? (drawn === "stored" && !hasSqliteMachine() ? "in-place" : drawn);
-  const digest = chance.pick(["snapshot", "function", "function", "none"]);
+  const digest = chance.pick(["snapshot", "function"]);
   return {
     form,
     isMostlyPure: chance.happens(0.4),

@@ -13,6 +13,10 @@ it("the portable server passes 2,000 runs of `simulateHost` with every fault on"
   expect(refusals).toEqual([]);
 });
 
+it("a majority stops a server with another state, and no other, and nothing is lost", async () => {
+  expect(await kit.simulateDivergence(SEED, 200, "n2")).toEqual(["n2"]);
+});
+
 it("it loses nothing in 1,000 runs that also wipe, swap and cut its stores", async () => {
   const { counts } = await kit.simulateSlips(SEED, 1000);
   expect(Object.keys(counts)).toEqual(expect.arrayContaining([...kit.SLIPS, "disks refused"]));

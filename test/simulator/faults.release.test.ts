@@ -99,6 +99,7 @@ const CASES: Readonly<Record<FaultKind, Case>> = {
     bugs: { ignoresWallClock: true },
     plan: leased(340, [fault("suspend", CUT, 900, LEADER_ALONE)], []),
   },
+  divergence: { what: "servers without seals", bugs: { makesNoSeals: true } },
 };
 
 it.each(allFaults.map((kind) => [kind, CASES[kind].what] as const))(

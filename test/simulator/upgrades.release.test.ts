@@ -162,7 +162,7 @@ describe("replicas of a machine that throws", () => {
 
   it("have the same outcome at each index under all faults, and none stops", () => {
     const { counts } = simulate(first, { ...options, seed: SEED, runs: 40 });
-    for (const name of ["commands", "commands failed", "digests", "crashes", "partitions"]) {
+    for (const name of ["commands", "commands failed", "seals", "crashes", "partitions"]) {
       expect(counts[name], name).toBeGreaterThan(0);
     }
   });

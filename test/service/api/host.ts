@@ -116,6 +116,7 @@ export function stub({
     drain: Effect.void,
     dismissPeers: Effect.void,
     settle: Effect.void,
+    expectCrash: () => {},
     onDemoted: () => {},
   };
   return { ...server, inner };
