@@ -39,6 +39,7 @@ export class Rounds {
   readonly #id: ServerId;
   readonly #ballots = new Map<ServerId, Ballot>();
   readonly #hurriedFor = new Set<ServerId>();
+  #voters: readonly ServerId[] = [];
   #isHurried = false;
   #needsAnother = false;
   #answeredAt: number | undefined;
@@ -67,8 +68,8 @@ export class Rounds {
     if (answer.term !== this.term || answer.number < (last?.number ?? 0)) return;
     this.#answers.set(peer, answer);
     if (!isSameRound(answer, this.call) || answer.status === "waiting") return;
-    const isLate = !this.#ballots.has(peer) && this.call?.verdict?.by === "leader";
-    if (isLate || answer.status === "missed") this.#needsAnother = true;
+    if (answer.status === "missed" || this.#outdatesVerdict(peer, answer))
+      this.#needsAnother = true;
     this.#ballots.set(peer, answer);
     if (peer === this.#id && this.#answeredAt === undefined) {
       this.#answeredAt = now;
@@ -93,11 +94,12 @@ export class Rounds {
   tick(state: State, facts: Facts): void {
     const { call } = this;
     const { now, patience } = facts;
+    this.#voters = configurationOf(state).voters;
     const isOverdue = now - (this.#answeredAt ?? now) >= patience;
     if (call && !call.verdict && this.#answeredAt !== undefined) {
       const verdict = verdictOf(this.#id, this.#ballots, configurationOf(state), isOverdue);
       if (verdict) this.call = { ...call, verdict };
-      if (verdict || !(isOverdue || this.#isHurried || this.#hasAllBallots(state))) return;
+      if (verdict || !(isOverdue || this.#isHurried || this.#hasAllBallots)) return;
     } else if (call && !call.verdict) return;
     if (now - (this.#answeredAt ?? -Infinity) < facts.restMs && !this.#isHurried) return;
     for (const id of this.#answers.keys())
@@ -105,8 +107,16 @@ export class Rounds {
     this.#begin(lastIndex(state.log), facts);
   }
 
-  #hasAllBallots(state: State): boolean {
-    return configurationOf(state).voters.every((id) => this.#ballots.has(id));
+  /** Whether another round may end with a majority, where this one has not. */
+  #outdatesVerdict(peer: ServerId, { standing, seal }: Ballot): boolean {
+    const verdict = this.call?.verdict;
+    if (verdict === undefined || !this.#voters.includes(peer)) return false;
+    if (verdict.by !== "pardon") return verdict.by === "leader" && !this.#ballots.has(peer);
+    return standing === "sound" && !!seal && likenessOf(seal, verdict.seal).kind === "equal";
+  }
+
+  get #hasAllBallots(): boolean {
+    return this.#voters.every((id) => this.#ballots.has(id));
   }
 
   #begin(at: LogIndex, { changedAt, isOld }: Facts): void {
