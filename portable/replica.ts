@@ -27,7 +27,7 @@ const MIN_LOG_CHARS = 1 << 20;
 
 const REMEDIES: Remedies = {
   change: "give the change a new command",
-  save: "let the leader run without writes until its `snapshotIndex` stays the same",
+  save: "wait a few seconds for the leader's snapshot",
   replace: "start it on an empty store under a new name, and swap the names with `changeMembers`",
 };
 
@@ -112,7 +112,7 @@ export class Replica<S, R> {
     if (payload.kind === "command") {
       const { command } = payload;
       const own = explained(this.#placeOf(index), () => this.#run(command, index));
-      this.seals?.applied(index, own);
+      this.seals?.applied({ index, term }, own);
       if (isAwaited) response = this.copy(own);
       for (const listener of this.seals?.refusal ? [] : [...this.listeners])
         listener({ kind: "applied", index, command, result: this.copy(own) });

@@ -2,6 +2,7 @@
 
 import { baseIndex, configurationOf, lastIndex } from "../kernel/index.ts";
 import { causeOf } from "../state-machine/command-schema.ts";
+import { partOf } from "../state-machine/data-copy.ts";
 import { withDefaultSnapshot } from "../state-machine/default-snapshot.ts";
 import { recordAtStart } from "../state-machine/seals/record.ts";
 import { sealerOf } from "../state-machine/seals/sealer.ts";
@@ -60,8 +61,9 @@ export async function startServer<S, R>(
   const accept = acceptorOf(machine);
   const loop = new Loop(settings, replica, log, durable, image);
   const stale = <V>(part?: (state: S) => V): V => {
+    if (replica.refusal) throw new Refused("not-ready", replica.refusal);
     if (part || machine.isImmutable) replica.seals?.expose(replica);
-    return replica.copy(part ? part(replica.state) : replica.state) as V;
+    return replica.copy(part ? partOf(replica.state, part) : replica.state) as V;
   };
   return {
     id,

@@ -7,6 +7,7 @@
  * objects: a copy would lack their private parts. `structuredClone` would refuse functions and
  * strip instances of their class, and is several times slower.
  */
+import { silenceIfPromise } from "./unhandled-rejection.ts";
 
 type Fields = Record<PropertyKey, unknown>;
 type Constructor = new (...parts: unknown[]) => object;
@@ -22,6 +23,13 @@ interface BuiltIn {
 const NATIVE = /^function (Object|\w*Array|Map|Set|Date|ArrayBuffer|DataView)\(.*\) \{\s*\[native /;
 const BUFFER: object | undefined = Reflect.get(globalThis, "Buffer")?.prototype;
 const builtIns = new WeakMap<object, BuiltIn | null>();
+
+/** Runs the function of a read. After an `await`, it would see later commands. */
+export function partOf<S, V>(state: S, part: (state: S) => V): V {
+  const value = part(state);
+  if (!silenceIfPromise(value)) return value;
+  throw new TypeError("the function of a read must return its result at once, and no promise");
+}
 
 /**
  * A deep copy of the data in `value`, with its cycles and shared parts. It never throws. JavaScript

@@ -12,6 +12,9 @@ const REMEDIES: Remedies = {
   replace: "start it on an empty directory with `join`, and call `replaceMember`",
 };
 
+const REPLACE_ON_DISK =
+  "start it on an empty directory and a new database with `join`, and call `replaceMember`";
+
 export class Sealing<S, R> {
   /** Undefined if this server makes none. */
   readonly seals: Seals<S> | undefined;
@@ -33,7 +36,7 @@ export class Sealing<S, R> {
       record: recordAtStart(peerRegistry.seal.read(), hasData, rewriteHistory),
       index,
       electionTimeout: timing.electionTimeout,
-      remedies: REMEDIES,
+      remedies: sealer.kind === "ranges" ? { ...REMEDIES, replace: REPLACE_ON_DISK } : REMEDIES,
       now: () => shared.now,
       stopwatch: shared.io.pacing.stopwatch,
       onMade: () => shared.count("digests"),

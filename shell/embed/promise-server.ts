@@ -117,7 +117,10 @@ export interface EmbeddedServer<S, R, C = string, A = C extends string ? string 
    * must not change, and which later commands may change.
    */
   readonly read: Read<S>;
-  /** Like `read`, but at once and from this server's own state, which may be old. */
+  /**
+   * Like `read`, but at once and from this server's own state, which may be old. Throws
+   * `Stopped` if a seal has shown that this state is wrong.
+   */
   readonly stale: StaleRead<S>;
   /** For exactly-once commands. It costs nothing, and needs no closing. */
   readonly session: () => PromiseSession<R, C>;

@@ -10,6 +10,8 @@ import type { ServerOptions } from "../runtime/make-server.ts";
 
 const TRANSFER_TIMEOUT = "2 seconds";
 const SETTLE_TIMEOUT = "500 millis";
+/** The same if it must take a snapshot, because no majority has its state. */
+const SNAPSHOT_TIMEOUT = "30 seconds";
 /** How many heartbeat intervals a former leader stays at most. */
 const MOST_INTERVALS = 5;
 /** How long it then waits at most for its followers to read their answers. */
@@ -26,7 +28,8 @@ export const stepDown = Effect.fnUntraced(function* <S, R>(
   yield* server.inner.drain;
   const hasSuccessor = successorOf(yield* server.status) !== null;
   // It first puts the outcomes of its last commands into the log.
-  yield* Effect.timeoutOption(server.inner.settle, SETTLE_TIMEOUT);
+  const patience = server.inner.mayHoldOnlyCopy() ? SNAPSHOT_TIMEOUT : SETTLE_TIMEOUT;
+  yield* Effect.timeoutOption(server.inner.settle, patience);
   yield* transferLeadership(server);
   if (!hasSuccessor || forwardProposals !== true) return;
   for (let left = MOST_INTERVALS; left > 0; left--) {

@@ -1,6 +1,7 @@
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
+import { partOf } from "../../state-machine/data-copy.ts";
 import type { Driver } from "../driver/driver.ts";
 import { memberIds } from "../driver/request-batcher.ts";
 import type { Answer, ServerRequest } from "../driver/requests.ts";
@@ -17,9 +18,11 @@ import {
   Refused,
   type RequestError,
   type Status,
+  Stopped,
 } from "../interfaces/server.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import { copyOfResponse } from "../outcomes/response-copy.ts";
+import { tagged } from "../participation/codes.ts";
 import { idsOf, nameOf, withNames } from "../participation/names.ts";
 import type { Runtime } from "./runtime.ts";
 
@@ -67,6 +70,8 @@ export function serverOf<S, R>(
     checksRoundTrip: driver.checksRoundTrip,
     snapshotFailed: (error) => driver.snapshotFailed(error),
     ...endings,
+    wrongState: () => driver.wrongState,
+    mayHoldOnlyCopy: () => driver.mayHoldOnlyCopy,
     expectCrash: () => driver.expectCrash(),
     settle: Effect.callback((resume) => {
       const done = (): void => resume(Effect.void);
@@ -80,8 +85,8 @@ export function serverOf<S, R>(
     propose: proposeBy<R>((command, answer) => void enqueue({ kind: "propose", command, answer })),
     read: ask<S>((answer) => ({ kind: "read", answer })),
     stale: Effect.sync(() => driver.machineState),
-    readWith: (part) => readBy((state) => copyOfResponse(part(state))),
-    staleWith: (part) => Effect.sync(() => copyOfResponse(part(driver.machineState))),
+    readWith: (part) => readBy((state) => copyOfResponse(partOf(state, part))),
+    staleWith: (part) => Effect.sync(() => copyOfResponse(partOf(driver.machineState, part))),
     subscribe: (options) => subscriptions.stream(options),
     changeMembers: (wanted) =>
       Effect.suspend(() =>
@@ -179,4 +184,17 @@ function isBriefLag(error: RequestError, status: Status, voters: readonly Server
   return status.peers
     .filter(({ id }) => voters.includes(id) && status.configuration.learners.includes(id))
     .every(({ mode, hasDiverged }) => mode === "replicate" && !hasDiverged);
+}
+
+/** The service needs no such guard, because it asks for itself whether it may show its state. */
+export function withoutWrongState<S, R, T extends InnerServer<S, R>>(
+  server: T & InnerServer<S, R>,
+): T {
+  const guarded = <A>(read: Effect.Effect<A>): Effect.Effect<A> =>
+    Effect.suspend(() => {
+      const why = server.inner.wrongState();
+      return why ? Effect.die(new Stopped(tagged(why))) : read;
+    });
+  const staleWith: InnerServer<S, R>["staleWith"] = (part) => guarded(server.staleWith(part));
+  return { ...server, stale: guarded(server.stale), staleWith };
 }

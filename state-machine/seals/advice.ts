@@ -20,9 +20,13 @@ export interface Finding {
 export interface Fault extends Finding {
   /** What it differs from: its own stored seal, that of a majority, or only the leader's. */
   readonly from: "stored" | "majority" | "leader";
+  /** It has acknowledged results that the others lack. */
+  readonly hasLed?: boolean;
 }
 
 const STORED = "is not what it was before this replay of the log";
+const HAS_LED =
+  ". Keep its old data: it has led, so clients may hold results that only this server has";
 const CAUSES =
   "The cause may be other code in `apply` or another `initial`; a clock, chance or a local " +
   "setting in `apply`; or a reader that has changed the state";
@@ -41,19 +45,23 @@ export function refusalText(fault: Fault, { change, save, replace }: Remedies): 
   const wayOut = {
     stored:
       `To keep the old results, start the earlier code again, and ${change}. ` +
-      `To accept the new results, ${accept}`,
+      `To accept the new results, ${accept}. In a cluster, servers with other snapshots may then ` +
+      "differ, and must be replaced",
     majority: `Restart this server with the code of the others. If it differs again, ${replace}`,
     leader:
-      `Fix the code, ${save}, and restart it. Then take each other server, ${replace}. ` +
+      `Fix the code, ${save}, and restart the leader. Then take each other server, ${replace}. ` +
       `If the leader is lost, ${accept} on the one server whose state shall stand`,
   }[fault.from];
-  return `${findingText(fault)}. ${wayOut}`;
+  return `${findingText(fault)}. ${wayOut}${fault.hasLed ? HAS_LED : ""}`;
 }
 
 /** For a server that goes on, because its difference may be older than seals. */
-export function oldDifferenceText(fault: Fault, { replace }: Remedies): string {
-  const wayOut = fault.from === "stored" ? "" : ` Fix that, and then ${replace}.`;
-  return `${findingText(fault)}.${wayOut} It goes on serving, because it has not agreed once yet`;
+export function oldDifferenceText(fault: Fault, { save, replace }: Remedies): string {
+  const steps =
+    ` Fix that, let the server whose state is right lead, and ${save}. ` +
+    `Then take each server that differs, ${replace}.`;
+  const rest = "It goes on serving, because it has not agreed once yet";
+  return `${findingText(fault)}.${fault.from === "stored" ? "" : steps} ${rest}`;
 }
 
 const IF_HARMLESS = "If equal states can have different texts, pass the option `digest`";

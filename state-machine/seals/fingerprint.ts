@@ -20,7 +20,7 @@ export class Meter {
   }
 }
 
-const SLICE = 1 << 13;
+const SLICE = 1 << 15;
 /** A part with so many values is hashed only once, however many places it has. */
 const LARGE = 64;
 /** A cycle gets below any depth, so objects above this one need not be listed. */

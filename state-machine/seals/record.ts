@@ -15,6 +15,8 @@ export interface SealRecord {
   readonly trust: "old" | "new" | "agreed";
   /** What a replay must reproduce: its own last seal, or with `fault` the one that stood. */
   readonly seal?: Seal | undefined;
+  /** It has led while servers differed, so it may hold the only copy of a result. */
+  readonly hasOwnResults?: true | undefined;
   /** How it was outvoted. */
   readonly fault?: Fault | undefined;
 }

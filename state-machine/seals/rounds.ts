@@ -59,6 +59,13 @@ export class Rounds {
     return peers.filter(isOther).sort();
   }
 
+  /** Whether a member's seal differs from the leader's, in a round that has no verdict yet. */
+  get isDisputed(): boolean {
+    const { at, verdict } = this.call ?? {};
+    if (verdict !== undefined) return false;
+    return [...this.compared.values()].some((it) => it.at === at && it.kind === "differs");
+  }
+
   isUnsound(peer: ServerId): boolean {
     return (this.#answers.get(peer)?.standing ?? "sound") !== "sound";
   }

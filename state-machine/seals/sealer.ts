@@ -40,7 +40,7 @@ export class RangeFailure extends Error {
   }
 }
 
-/** The names of a larger `initial` are data, such as the rows of a table. */
+/** The names of a larger `initial` are data, such as the rows of a table. No seal lists them. */
 const MOST_NAME_CHARS = 1000;
 /** No server can store a longer text, so these parts probably have no end. */
 const MOST_CHARS = 2 ** 32;
@@ -107,17 +107,21 @@ type Text = () => string | Iterable<string>;
 type Way<S> = Omit<Sealer<S>, "isImmutable">;
 
 function byValues<S>(initial: unknown, ownState: (state: S) => unknown): Way<S> {
-  const fitting = (names: readonly string[]): readonly string[] =>
-    names.join().length > MOST_NAME_CHARS ? [] : names;
-  const first = atFirstSight(initial, "fields", () => {
-    const names = fitting(isRecord(initial) ? Object.keys(initial) : []);
-    return names.length === 0 ? {} : finished(fingerprintOf(initial, names, new Meter())).fields;
+  const fits = (names: readonly string[]): boolean => names.join().length <= MOST_NAME_CHARS;
+  const { first, rows, rowsSum } = atFirstSight(initial, "fields", () => {
+    const names = isRecord(initial) ? Object.keys(initial) : [];
+    if (names.length === 0) return { first: {} };
+    const { fields, sum } = finished(fingerprintOf(initial, fits(names) ? names : [], new Meter()));
+    return fits(names) ? { first: fields } : { first: {}, rows: new Set(names), rowsSum: sum };
   });
   return {
     kind: "values",
     *print({ state, fields: recorded = [] }, meter) {
-      const named = [...new Set([...Object.keys(first), ...fitting(recorded)])];
+      const others = recorded.filter((name) => !rows?.has(name));
+      const named = [...new Set([...Object.keys(first), ...(fits(others) ? others : [])])];
       const { fields, sum } = yield* fingerprintOf(ownState(state), named, meter);
+      // Only what has changed counts, so that a release may add to `initial`.
+      if (rowsSum !== undefined) return { way: "changes", sum: (sum - rowsSum) | 0, fields };
       // A field that an old snapshot lacks is harmless as long as nobody has changed it.
       return { way: "values", sum, fields: { ...first, ...fields } };
     },

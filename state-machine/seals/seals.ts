@@ -2,7 +2,13 @@
  * The seals of one server: when it makes them, and what it compares them with. Both servers use
  * this class. It does no I/O: its host carries the notes, stores `record`, and rebuilds the state.
  */
-import { configurationOf, type LogIndex, type ServerId, type State } from "../../kernel/index.ts";
+import {
+  configurationOf,
+  type Entry,
+  type LogIndex,
+  type ServerId,
+  type State,
+} from "../../kernel/index.ts";
 import { textOf } from "../text-of.ts";
 import { type Finding, IS_OLD, peersAlarm, type Remedies } from "./advice.ts";
 import { Attendance, type Own } from "./attendance.ts";
@@ -108,6 +114,12 @@ export class Seals<S> {
     return call !== undefined && own.status === "waiting" && !this.#printer.isQuick;
   }
 
+  /** Whether a replay may not give its state, so that it must take a snapshot before it stops. */
+  get mayHoldOnlyCopy(): boolean {
+    const { standing, record, isOld } = this.#soundness;
+    return record.hasOwnResults === true && standing === "sound" && !isOld;
+  }
+
   /** Whether reads must wait, because the state is being checked or is about to be rebuilt. */
   get isInDoubt(): boolean {
     return this.rebuild !== undefined || (this.#expected?.at ?? Infinity) <= this.#index;
@@ -124,11 +136,11 @@ export class Seals<S> {
   }
 
   /** Called after each other entry. `response` is undefined if it has none. */
-  applied(index: LogIndex, response: unknown): void {
+  applied({ index, term }: Pick<Entry, "index" | "term">, response: unknown): void {
     this.#index = this.#changedAt = index;
     this.#watch.changed();
     if (this.#options.sealer.kind === "snapshot") this.#responses.add(index, response);
-    if (this.#rounds !== undefined) this.#soundness.ledAt = index;
+    if (this.#rounds?.term === term) this.#soundness.ledAt = index;
   }
 
   /** Call this just before the program gets the live state. */
@@ -217,8 +229,9 @@ export class Seals<S> {
     if (!this.#hasPeers) this.#soundness.isAlone();
     this.#attendance.enter(state.currentTerm);
     if (state.role.kind !== "leader") this.#rounds = undefined;
-    else if (this.#rounds?.term !== state.currentTerm)
+    else if (this.#rounds?.term !== state.currentTerm) {
       this.#rounds = new Rounds(id, state.currentTerm);
+    }
     const rounds = this.#rounds;
     if (rounds === undefined || this.#isUseless) return;
     const { call } = rounds;
@@ -230,6 +243,7 @@ export class Seals<S> {
       patience: PATIENCE * electionTimeout + 4 * printer.ms,
       isOld: this.#soundness.isOld,
     });
+    if (rounds.isDisputed && this.#soundness.hasLed) this.#soundness.noteOwnResults(true);
     if (rounds.call === undefined || rounds.call === call) return;
     this.news++;
     this.#attendance.heard(rounds.call);
@@ -285,10 +299,10 @@ export class Seals<S> {
 
   #answer({ currentTerm }: State): Answer {
     const { call, own } = this.#attendance;
-    const { standing, disputes } = this.#soundness;
-    if (call?.term === currentTerm)
-      return { term: currentTerm, number: call.number, standing, disputes, ...own };
-    return { term: currentTerm, number: 0, standing, disputes, status: "waiting" };
+    const { standing, disputes, hasLed } = this.#soundness;
+    const always = { term: currentTerm, standing, disputes, hasLed };
+    if (call?.term === currentTerm) return { ...always, number: call.number, ...own };
+    return { ...always, number: 0, status: "waiting" };
   }
 
   /** No state becomes a snapshot while a comparison may still show that it is wrong. */
@@ -296,7 +310,10 @@ export class Seals<S> {
     const { now, electionTimeout } = this.#options;
     const { awaitsVerdict, answeredAt } = this.#attendance;
     if (this.#expected !== undefined) return this.#changedAt <= this.#base;
-    return !(awaitsVerdict && this.#sealing.size > 0 && now() - answeredAt < electionTimeout);
+    return (
+      this.needsSnapshot ||
+      !(awaitsVerdict && this.#sealing.size > 0 && now() - answeredAt < electionTimeout)
+    );
   }
 
   /** Returns false if no print is needed. */

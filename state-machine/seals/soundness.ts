@@ -72,6 +72,10 @@ export class Soundness {
     return this.standing === "sound" ? this.#doubt?.from : (this.record.seal?.from ?? "");
   }
 
+  get hasLed(): boolean {
+    return this.ledAt > this.sharedUpTo || this.record.hasOwnResults === true;
+  }
+
   get isOld(): boolean {
     return this.record.trust === "old";
   }
@@ -118,12 +122,20 @@ export class Soundness {
     if (likeness.kind === "differs") {
       this.#pass = "";
       const source = by === "leader" ? by : "majority";
-      const fault = { at: seal.at, what: likeness.what, from: source } as const;
+      const fault = {
+        at: seal.at,
+        what: likeness.what,
+        from: source,
+        hasLed: this.hasLed,
+      } as const;
       if (binds) return this.#outvoted(seal, fault);
       this.#doubt ??= { text: oldDifferenceText(fault, this.#remedies), from };
       return undefined;
     }
-    if (by !== "leader") this.sharedUpTo = seal.at;
+    if (by !== "leader") {
+      this.sharedUpTo = seal.at;
+      this.noteOwnResults(false);
+    }
     if (likeness.kind === "alike") {
       if (likeness.hasSameFormat) this.#doubt ??= { text: otherTextAlarm(seal.at), from };
       return undefined;
@@ -134,7 +146,15 @@ export class Soundness {
       if (this.#pass === "") this.#trust("agreed");
     }
     // No majority has this state, so its memory may hold the only copy of a result.
-    return binds && by === "leader" ? "snapshot" : undefined;
+    if (!binds || by !== "leader") return undefined;
+    this.noteOwnResults(true);
+    return "snapshot";
+  }
+
+  noteOwnResults(hasAny: boolean): void {
+    const hasOwnResults = hasAny || undefined;
+    if (this.record.hasOwnResults !== hasOwnResults)
+      this.record = { ...this.record, hasOwnResults };
   }
 
   /** A reader has changed the state. */
@@ -174,7 +194,7 @@ export class Soundness {
     if (mayRebuild) return "rebuild";
     this.#fault = fault;
     // An earlier leader has acknowledged results too.
-    return fault.from === "leader" && this.ledAt > this.sharedUpTo ? "snapshot" : undefined;
+    return fault.from === "leader" && this.hasLed ? "snapshot" : undefined;
   }
 
   #trust(trust: SealRecord["trust"]): void {

@@ -11,6 +11,8 @@ export type Standing = "sound" | "outvoted" | "unreplayed";
 /** What one server says in one round. */
 export interface Ballot {
   readonly standing: Standing;
+  /** It has acknowledged results that no majority is known to share. */
+  readonly hasLed?: boolean | undefined;
   /** Absent if it could make none. */
   readonly seal?: Seal | undefined;
 }
@@ -37,8 +39,10 @@ export function verdictOf(
   isOverdue: boolean,
 ): Verdict | undefined {
   // Servers with a changed `apply` agree with each other, and must not outvote the old results.
-  const votes = [...ballots].flatMap(([id, { standing, seal }]) =>
-    seal && standing !== "unreplayed" && isVoter(configuration, id) ? { id, standing, seal } : [],
+  const votes = [...ballots].flatMap(([id, { standing, seal, hasLed }]) =>
+    seal && standing !== "unreplayed" && isVoter(configuration, id)
+      ? { id, standing, seal, hasLed }
+      : [],
   );
   const sound = votes.filter((it) => it.standing === "sound");
   const own = sound.find((it) => it.id === leader);
@@ -55,5 +59,7 @@ export function verdictOf(
   const voters = [...configuration.voters, ...configuration.outgoingVoters];
   if (own === undefined || !(isOverdue || voters.every((id) => ballots.has(id)))) return undefined;
   const isDisputed = votes.some((it) => likenessOf(it.seal, own.seal).kind === "differs");
-  return isDisputed ? { seal: own.seal, by: "leader" } : undefined;
+  // A new leader that has acknowledged nothing yields to the one before it.
+  const { seal } = [own, ...sound].find((it) => it.hasLed) ?? own;
+  return isDisputed ? { seal, by: "leader" } : undefined;
 }

@@ -51,6 +51,14 @@ describe.each(KINDS)("on $kind servers", ({ site }) => {
       expect(await cluster.read("a")).toEqual({ jobs: [...JOBS, "iron"] });
     }));
 
+  it("a function that would look at the state after an `await` is refused", () =>
+    inCluster({ site, size: 1 }, async (cluster) => {
+      await cluster.start(queue());
+      const late = async (state: Loose) => state.jobs;
+      await expect(serverOf(cluster, "a").read(late)).rejects.toThrow("at once, and no promise");
+      expect(await cluster.read("a")).toEqual({ jobs: [] });
+    }));
+
   it("a rebuild that gives other results does not replace the acknowledged ones", () =>
     inCluster({ site, size: 1 }, async (cluster) => {
       let count = 0;

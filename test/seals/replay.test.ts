@@ -30,6 +30,7 @@ describe.each(KINDS)("on $kind servers", ({ site }) => {
       await restart(cluster, till(1));
       expect(await refusing(cluster)).toHaveLength(size);
       await expectNoRead(cluster, "a", /`state.total` is not what it was.*start the earlier code/);
+      expect(() => serverOf(cluster, "a").stale()).toThrow("`state.total` is not what it was");
       // A second start must not take the new results for the old ones.
       await restart(cluster, till(1));
       expect(await refusing(cluster)).toHaveLength(size);
@@ -68,6 +69,22 @@ describe.each(KINDS)("on $kind servers", ({ site }) => {
       await sleep(2000);
       await cluster.end("kill");
       await cluster.launch("a", till(1));
+      expect(await refusing(cluster)).toEqual(["a"]);
+    }));
+
+  it("an `initial` with many rows may gain a field, and a fee still shows", () =>
+    inCluster({ site, size: 1 }, async (cluster) => {
+      const rows = () => Array.from({ length: 500 }, (_, at) => [`account ${at}`, 0]);
+      const bank = (fee: number, more = {}) =>
+        building(() => ({
+          initial: { ...Object.fromEntries(rows()), ...more },
+          apply: (all, cents) =>
+            ok({ ...all, "account 7": all["account 7"] + Number(cents) - fee }),
+        }));
+      await deposit(cluster, bank(0));
+      await restart(cluster, bank(0, { notes: [] }));
+      expect(await refusing(cluster)).toEqual([]);
+      await restart(cluster, bank(1, { notes: [] }));
       expect(await refusing(cluster)).toEqual(["a"]);
     }));
 

@@ -117,6 +117,39 @@ describe.each(KINDS)("on $kind servers", ({ site }) => {
         expect(await cluster.read(it)).toEqual({ ids: [id] });
     }));
 
+  it.each(["stands", "waits for a server that is down"])(
+    "a leader that %s saves its ids at a stop",
+    (when) =>
+      inThree(async (cluster) => {
+        await cluster.start(orders(() => randomUUID()));
+        const leader = await leaderOf(cluster);
+        const [down] = (await followersOf(cluster)) as [string];
+        await sleep(1500);
+        if (when !== "stands") await cluster.end("stop", [down]);
+        const propose = () => serverOf(cluster, leader).propose("tea");
+        const ids = [await propose()];
+        await sleep(2500);
+        ids.push(await propose(), await propose());
+        await restart(cluster, orders(String), [leader]);
+        expect(await refusing(cluster)).not.toContain(leader);
+        expect(await cluster.read(leader)).toEqual({ ids });
+      }),
+  );
+
+  it("a new leader that has acknowledged nothing yields to the ids of the one before", () =>
+    inThree(async (cluster) => {
+      await cluster.start(orders(() => randomUUID()));
+      const leader = await leaderOf(cluster);
+      const followers = await followersOf(cluster);
+      await sleep(1500);
+      await serverOf(cluster, leader).transfer(followers[0]);
+      await sleep(900);
+      const id = await serverOf(cluster, followers[0]!).propose("tea");
+      await serverOf(cluster, followers[0]!).transfer(leader);
+      expect(await refusing(cluster)).toEqual([leader, followers[1]].sort());
+      expect(await cluster.read(followers[0]!)).toEqual({ ids: [id] });
+    }));
+
   it("if that leader is lost, one option lets the state of a follower stand", () =>
     inThree(async (cluster) => {
       await cluster.start(orders(() => randomUUID()));

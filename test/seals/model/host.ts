@@ -136,7 +136,7 @@ export class Host {
     const { length } = this.#letters;
     const isFaulty = ++this.applied === (this.#scope.commands ?? 1);
     this.value = isFaulty ? this.#letters.charAt(Math.min(this.run, length - 1)) : "0";
-    this.seals.applied(this.applied, this.value.toLowerCase());
+    this.seals.applied({ index: this.applied, term: 1 }, this.value.toLowerCase());
     this.#settle();
   }
 

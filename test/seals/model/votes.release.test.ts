@@ -118,13 +118,13 @@ const bugs: readonly Bug[] = [
   {
     what: "a leader without a majority takes no snapshot",
     file: "soundness.ts",
-    from: 'binds && by === "leader" ?',
-    to: "false ?",
+    from: 'if (!binds || by !== "leader")',
+    to: "if (true)",
     scope: "three different states",
     breaks: rules.SAVES,
   },
   {
-    what: "an earlier leader takes no snapshot",
+    what: "nobody saves the results of an earlier leader",
     file: "soundness.ts",
     from: "this.ledAt > this.sharedUpTo",
     to: "false",

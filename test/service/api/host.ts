@@ -116,6 +116,8 @@ export function stub({
     drain: Effect.void,
     dismissPeers: Effect.void,
     settle: Effect.void,
+    wrongState: () => undefined,
+    mayHoldOnlyCopy: () => false,
     expectCrash: () => {},
     onDemoted: () => {},
   };

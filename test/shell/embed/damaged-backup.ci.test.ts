@@ -1,4 +1,5 @@
 /** A damaged directory gives up what is whole, and its backup says what may be missing. */
+
 import fs, { rmSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
@@ -11,6 +12,7 @@ import {
   sqliteMachine,
   startServer,
 } from "../../../shell/index.ts";
+import { splitPreamble } from "../../../shell/replica/snapshot-contents.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { FAST } from "../storage/directories.ts";
 import { flipped, imageOf } from "../storage/images.ts";
@@ -83,7 +85,8 @@ it.each<[string, string, ...Harm[]]>([
   await expect(backupDirectory(file, { dataDir, machine })).rejects.toThrow("force: true");
   const { warnings, lastIndex } = await backupDirectory(file, { dataDir, machine, force: true });
   expect(warnings?.[1]).toMatch(new RegExp(`entry ${lastIndex}: .* missing, .* uncommitted`));
-  expect(Buffer.from((await readBackup(file)).data).toString()).toBe(state);
+  const { data } = await readBackup(file);
+  expect(Buffer.from(data.subarray(splitPreamble(data).start)).toString()).toBe(state);
 });
 
 it("a directory in which nothing is whole gives no backup", async () => {
