@@ -105,7 +105,11 @@ export class Rounds {
     const isOverdue = now - (this.#answeredAt ?? now) >= patience;
     if (call && !call.verdict && this.#answeredAt !== undefined) {
       const verdict = verdictOf(this.#id, this.#ballots, configurationOf(state), isOverdue);
-      if (verdict) this.call = { ...call, verdict };
+      if (verdict) {
+        this.call = { ...call, verdict };
+        // The rest begins anew, or the next call would replace a late verdict before it is heard.
+        this.#answeredAt = now;
+      }
       if (verdict || !(isOverdue || this.#isHurried || this.#hasAllBallots)) return;
     } else if (call && !call.verdict) return;
     if (now - (this.#answeredAt ?? -Infinity) < facts.restMs && !this.#isHurried) return;

@@ -57,9 +57,9 @@ export function verdictOf(
   const shared = votes.find(({ seal }) => isQuorum(configuration, saying("equal", seal, votes)));
   if (shared) return { seal: shared.seal, by: "pardon" };
   const voters = [...configuration.voters, ...configuration.outgoingVoters];
-  if (own === undefined || !(isOverdue || voters.every((id) => ballots.has(id)))) return undefined;
-  const isDisputed = votes.some((it) => likenessOf(it.seal, own.seal).kind === "differs");
   // A new leader that has acknowledged nothing yields to the one before it.
-  const { seal } = [own, ...sound].find((it) => it.hasLed) ?? own;
+  const { seal } = [own, ...sound].find((it) => it?.hasLed) ?? own ?? {};
+  if (!seal || !(isOverdue || voters.every((id) => ballots.has(id)))) return undefined;
+  const isDisputed = votes.some((it) => likenessOf(it.seal, seal).kind === "differs");
   return isDisputed ? { seal, by: "leader" } : undefined;
 }

@@ -119,6 +119,9 @@ export class Host {
     this.term = term;
     this.isLeader = true;
     this.#settle();
+    if (!this.#scope.allAcknowledge) return;
+    this.seals.applied({ index: this.applied, term }, this.value.toLowerCase());
+    this.#settle();
   }
 
   wait(time: "rest" | "timeout"): void {

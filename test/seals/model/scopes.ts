@@ -8,6 +8,8 @@ export interface Scope {
   readonly states: Readonly<Record<string, string>>;
   /** Who leads each term. The first has acknowledged the first command. */
   readonly leaders: string;
+  /** A later leader has acknowledged a result too. */
+  readonly allAcknowledge?: boolean;
   readonly learners?: readonly string[];
   /** These never take part. */
   readonly down?: string;
@@ -47,7 +49,7 @@ export const SMALL = {
     ...refuses,
   },
   "a result that no replay gives": {
-    ...{ states: { a: "XY", b: "Y", c: "Y" }, leaders: "ab", down: "c" },
+    ...{ states: { a: "XY", b: "Y", c: "Y" }, leaders: "ab", down: "c", allAcknowledge: true },
     ...refuses,
   },
   "a wrong learner": {

@@ -124,11 +124,11 @@ const bugs: readonly Bug[] = [
     breaks: rules.SAVES,
   },
   {
-    what: "nobody saves the results of an earlier leader",
+    what: "an earlier leader takes no snapshot",
     file: "soundness.ts",
-    from: "this.ledAt > this.sharedUpTo",
-    to: "false",
-    scope: "a server that is down",
+    from: '"leader" && this.hasLed ?',
+    to: '"leader" && false ?',
+    scope: "a result that no replay gives",
     breaks: rules.SAVES,
   },
   {

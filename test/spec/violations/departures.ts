@@ -34,8 +34,8 @@ export const DEPARTURES: readonly Duty[] = [
         "serves reads before the log is written",
         [
           APPLIER,
-          "    if (this.#installing !== null) return;\n    const { leadership }",
-          '    if (this.diskWait === "install") return;\n    const { leadership }',
+          "    if (this.#installing !== null) return;\n    if (!this.#isYielding)",
+          '    if (this.diskWait === "install") return;\n    if (!this.#isYielding)',
         ],
         ["shell/driver/requests.test.ts", "answers no read"],
       ),

@@ -317,8 +317,8 @@ export const HOST_DUTIES: readonly Duty[] = [
         "applies the entries of an `apply` backwards",
         [
           LOOP,
-          "action.entries.map((entry) => this.#replica.apply(entry, isAwaited))",
-          "action.entries.toReversed().map((it) => this.#replica.apply(it, isAwaited)).toReversed()",
+          "this.#applier.apply(action.entries)",
+          "this.#applier.apply(action.entries.toReversed())",
         ],
         SIMULATED_PORTABLE,
       ),
@@ -372,8 +372,8 @@ export const HOST_DUTIES: readonly Duty[] = [
         "answers a read from the state before the last entries",
         [
           APPLIER,
-          "    this.#run(leadership);\n    const hasRead = this.#serveState();",
-          "    const { state } = this.#at;\n    this.#run(leadership);\n    if (!this.replica.isPaused) this.#shared.serveReads(this.replica.state, state);\n    const hasRead = this.#serveState();",
+          "    this.#run(leadership);\n    this.#mend();",
+          "    const { state } = this.#at;\n    this.#run(leadership);\n    if (!this.replica.isPaused) this.#shared.serveReads(this.replica.state, state);\n    this.#mend();",
         ],
         FULL_REPLAY,
       ),
