@@ -81,6 +81,7 @@ it("full servers write copies until the last is upgraded, even while it is down"
     const server = running.get("n1")!;
     await server.ready();
     await server.session().propose(name);
+    await server.read();
     await server.takeSnapshot();
   };
   for (const id of Object.keys(members)) await start(old, id);
