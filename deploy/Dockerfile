@@ -1,12 +1,12 @@
 # In a checkout of the repository, because the npm package lacks the sources:
 #
 #   docker build -t quorate -f deploy/Dockerfile .
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /quorate
 COPY . .
 RUN npm ci
 
-FROM node:24-slim
+FROM node:26-slim
 COPY --from=build /quorate/package.json /opt/quorate/
 COPY --from=build /quorate/dist /opt/quorate/dist
 # `quorate/model-checker` imports these.

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 
 /** The version of z3-solver with which CI runs the whole proof. */
-export const TESTED_Z3 = "5.2.0";
+export const TESTED_Z3 = "5.5.0";
 
 /** The version of the package, which differs from the one that Z3 reports. Null if unknown. */
 export function installedZ3(): string | null {

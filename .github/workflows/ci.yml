@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 120
     # The tests expect the packages of Debian 12. Partitions need network namespaces.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init --privileged
     steps:
       - uses: actions/checkout@v5

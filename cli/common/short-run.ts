@@ -3,9 +3,9 @@ import { setFlagsFromString } from "node:v8";
 
 /**
  * The costly compiler starts later and inlines less, and the cheap one does the rest. They are
- * measured on V8 13 (Node 24). Node 22 lacks the cheap compiler, and others may lack the flags.
+ * measured on V8 14 (Node 26). Later versions may lack the flags.
  */
-export const SHORT_RUN_FLAGS: readonly string[] = process.versions.v8.startsWith("13.")
+export const SHORT_RUN_FLAGS: readonly string[] = process.versions.v8.startsWith("14.")
   ? ["--invocation-count-for-turbofan=30000", "--max-inlined-bytecode-size-cumulative=200"]
   : [];
 

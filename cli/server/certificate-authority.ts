@@ -25,14 +25,13 @@ export interface Authority extends Certified {
 }
 
 /** `@peculiar/x509` wants to keep metadata of classes. Those that are used here have none. */
-async function load(): Promise<(typeof X509)["default"]> {
+async function load(): Promise<typeof X509> {
   Object.assign(Reflect, {
     getMetadata: () => undefined,
     getOwnMetadata: () => undefined,
     defineMetadata: () => {},
   });
-  // It is a CommonJS module, bundled or not.
-  return (await import("@peculiar/x509")).default;
+  return await import("@peculiar/x509");
 }
 
 const makeKeys = () => webcrypto.subtle.generateKey(ALGORITHM, true, ["sign", "verify"]);

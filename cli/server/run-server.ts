@@ -87,5 +87,5 @@ function reloadCredentials(settings: ServeSettings, service: Service, log: LogFu
 
 function done(...listeners: readonly ({ readonly dispose: () => void } | null)[]): void {
   for (const listener of listeners) listener?.dispose();
-  if (process.connected) process.disconnect();
+  if (process.connected) process.disconnect?.();
 }

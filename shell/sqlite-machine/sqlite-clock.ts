@@ -30,9 +30,7 @@ function computed(name: string, given: readonly SQLOutputValue[]): SQLOutputValu
     statement.setReadBigInts(true);
     statements.set(sql, statement);
   }
-  // Node 24.10 would bind an empty blob as NULL.
-  const bound = given.map((it) => (ArrayBuffer.isView(it) && it.length === 0 ? "" : it));
-  return statement.get(...bound)?.["value"] ?? null;
+  return statement.get(...given)?.["value"] ?? null;
 }
 
 function usesClock(name: string, given: readonly SQLOutputValue[]): boolean {

@@ -24,8 +24,6 @@ const UNSTEADY = [
 ];
 /** These statements act, or are watched, while they are compiled. */
 const ACTS_IN_COMPILER = /\b(pragma\b(?!\s+user_version)|drop\b|analyze\b|sqlite_stat)/i;
-/** The releases of Node that may need `allRows`. */
-const COUNTS_COLUMNS_EARLY = /^v(24\.(1\d|20)|2[56])\./;
 const LARGE_PARAMETER = 1 << 12;
 const SQLITE_READONLY = 8;
 const SQLITE_CORRUPT = 11;
@@ -255,7 +253,6 @@ export class SqliteGuard {
   #statementPrototype(actsInCompiler: boolean): object {
     const native = Object.getPrototypeOf(this.own.prepare("SELECT 1")) as StatementSync;
     const prototype = Object.create(native) as StatementSync;
-    const countsColumnsEarly = COUNTS_COLUMNS_EARLY.test(process.version);
     const begin = (): Attempt => {
       const attempt = this.#assertInTransaction();
       if (actsInCompiler && attempt.strictness !== "lax") this.#expireStatements();
@@ -273,7 +270,7 @@ export class SqliteGuard {
       return step(self, call);
     });
     this.#wrap(prototype, ["all"], (call, given, self) => {
-      if (begin().strictness === "lax" || !countsColumnsEarly) return step(self, call);
+      if (begin().strictness === "lax") return step(self, call);
       return step(self, () => allRows(Reflect.apply(native.iterate, self, given)));
     });
     this.#wrap(prototype, ["iterate"], (call, _, self) => {

@@ -45,12 +45,10 @@ function payloadOf({ kind, body }: EntryRow): Payload {
 /** Format 1: a row for each entry. */
 const ENTRIES: LogTable = {
   name: "entries",
-  // As bytes, because Node 22 and early releases of 24 end a text at its first U+0000.
-  after: `SELECT "index", term, kind, CAST(body AS BLOB) AS bytes, checksum
+  after: `SELECT "index", term, kind, body, checksum
     FROM entries WHERE "index" > ? ORDER BY "index"`,
   read(found, index, previous, meta, no) {
-    const stored = found as EntryRow & { bytes: Uint8Array | null; checksum: string };
-    const row = { ...stored, body: Buffer.from(stored.bytes ?? []).toString() };
+    const row = found as EntryRow & { checksum: string };
     if (row.index !== index) no("the entry is missing");
     const checksum = chained(meta, previous ?? meta.baseChecksum, row);
     if (row.checksum !== checksum) no("the entry's checksum does not match");

@@ -4,7 +4,6 @@ import type { Chance } from "../../lib/tables/chance.ts";
 import type { SnapshotPolicy, Timing, TransportLimits } from "../../shell/index.ts";
 import { CHUNK } from "../../shell/interfaces/snapshot-source.ts";
 import { MAX_SESSIONS } from "../../shell/outcomes/sessions.ts";
-import { hasSqliteMachine } from "../world/node-sqlite.ts";
 import type { Stage } from "./stage.ts";
 
 /** What all servers have in common, because they run one program. */
@@ -39,7 +38,7 @@ const LEASED_TIMEOUT = 400;
 export function drawProgram({ plan }: Stage, chance: Chance, fixed?: Program["form"]): Program {
   const hasBackup = plan.incidents?.some(({ kind }) => kind === "backup");
   const drawn = chance.pick(["immutable", "in-place", "stored"]);
-  const form = fixed ?? (drawn === "stored" && !hasSqliteMachine() ? "in-place" : drawn);
+  const form = fixed ?? drawn;
   const digest = chance.pick(["snapshot", "function"]);
   return {
     form,

@@ -19,7 +19,7 @@ export function bundleGuest(options: BuildOptions): string {
     bundle: true,
     format: "cjs",
     platform: "node",
-    target: "node22",
+    target: "node26",
     external: ["*/kernel/index.ts"],
     define: { "import.meta.url": '""' },
     banner: { js: '(function (require, module) { "use strict";' },

@@ -1,6 +1,6 @@
 /** `node:sqlite` on simulated files. The SQL is real; fsyncs and their failures are simulated. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
-import type { DatabaseSync, DatabaseSyncOptions, StatementSync } from "node:sqlite";
+import { constants, DatabaseSync, type DatabaseSyncOptions, type StatementSync } from "node:sqlite";
 import { DatabaseFiles } from "./database-files.ts";
 import { File } from "./disk.ts";
 import { promised } from "./node-files.ts";
@@ -12,14 +12,6 @@ const ERRORS = {
   EIO: { errcode: 10, message: "disk I/O error" },
   ENOENT: { errcode: 14, message: "unable to open database file" },
 } as const;
-
-/** Loaded late, because Node 22 warns of it. */
-const real = (): typeof import("node:sqlite") => process.getBuiltinModule("node:sqlite");
-
-/** Whether this Node can run `sqliteMachine`. */
-export function hasSqliteMachine(): boolean {
-  return "setAuthorizer" in real().DatabaseSync.prototype;
-}
 
 function fail(code: keyof typeof ERRORS): never {
   throw Object.assign(new Error(), ERRORS[code], { code: "ERR_SQLITE_ERROR" });
@@ -93,7 +85,7 @@ class Durability {
 type Connection = DatabaseSync & { readonly durability: Durability };
 
 function connectionClass(): new (path: string) => Connection {
-  return class extends real().DatabaseSync {
+  return class extends DatabaseSync {
     readonly kind = "database";
     readonly durability: Durability;
     readonly #resources = currentProcess().resources;
@@ -140,7 +132,7 @@ function imageOf({ durability: { files, pinned } }: Connection): Buffer {
   const path = currentProcess().around.scratchFile();
   writeFileSync(path, files.main.bytes);
   writeFileSync(`${path}-wal`, files.log?.bytes.subarray(0, pinned) ?? "");
-  const copy = new (real().DatabaseSync)(path);
+  const copy = new DatabaseSync(path);
   copy.exec("PRAGMA synchronous = OFF; PRAGMA wal_checkpoint(TRUNCATE)");
   copy.close();
   const image = readFileSync(path);
@@ -154,7 +146,7 @@ export function sqliteModule(Inside: PromiseConstructor): object {
     disk().link(path, new File(imageOf(source)));
   };
   return {
-    constants: real().constants,
+    constants,
     DatabaseSync: connectionClass(),
     backup: (source: Connection, path: string) => promised(Inside, () => copy(source, path), true),
   };

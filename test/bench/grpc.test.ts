@@ -1,6 +1,6 @@
 /** The gRPC load of `npm run bench -- writes` speaks HTTP/2, and counts what it says it counts. */
 import { once } from "node:events";
-import { createServer } from "node:http2";
+import { createServer, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { expect, it, onTestFinished } from "vitest";
@@ -14,7 +14,7 @@ it("every call arrives whole, and one that fails counts as an error", async () =
     session.on("error", () => {});
   });
   onTestFinished(() => void server.close());
-  server.on("stream", async (stream, headers) => {
+  server.on("stream", async (stream: ServerHttp2Stream, headers) => {
     const body = await buffer(stream.on("error", () => {}));
     const count = seen.push(`${headers[":path"]} ${body.readUInt32BE(1)} ${body.subarray(5, 6)}`);
     if (count % 3 === 0) return stream.respond({ "grpc-status": "14" }, { endStream: true });

@@ -149,12 +149,12 @@ describe("bad usage", () => {
   });
 
   it("is refused in one line by a Node that is too old", async () => {
-    const versions = '{ ...process.versions, node: "22.18.0" }';
+    const versions = '{ ...process.versions, node: "24.21.0" }';
     const preload = moduleOf(`Object.defineProperty(process, "versions", { value: ${versions} })`);
     expect(await quorate(["check"], { preload })).toEqual({
       code: 2,
       stdout: "",
-      stderr: "quorate needs Node 22.19 or newer, and this is 22.18.0\n",
+      stderr: "quorate needs Node 26 or newer, and this is 24.21.0\n",
     });
   });
 });

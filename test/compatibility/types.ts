@@ -8,7 +8,7 @@ import {
   SymbolFlags,
   type Symbol as TsSymbol,
   type Type,
-} from "typescript/unstable/sync";
+} from "typescript/sync";
 import { type Checkout, entriesOf } from "./checkout.ts";
 
 /** Exported types; members, union variants and argument counts of exported types and values. */
@@ -16,7 +16,9 @@ export function typeFacts(checkout: Checkout): string[] {
   const api = new API({ cwd: checkout.root });
   try {
     const config = join(checkout.root, "tsconfig.build.json");
-    const { program, checker } = api.updateSnapshot({ openProjects: [config] }).getProject(config)!;
+    const { program, checker } = api
+      .createSnapshot({ openProjects: [config] })
+      .getConfiguredProject(config)!;
     return [...entriesOf(checkout)].flatMap(([entry, file]) => {
       const module = checker.getSymbolAtLocation(program.getSourceFile(file)!)!;
       return checker.getExportsOfModule(module).flatMap((it) => [...exported(checker, entry, it)]);

@@ -3,7 +3,7 @@
  * comparison, a number off by one, a condition without one of its parts, a statement that is gone.
  */
 import { fileURLToPath } from "node:url";
-import type { Node, SourceFile } from "typescript/unstable/ast";
+import type { Node, SourceFile } from "typescript/ast";
 import {
   isBinaryExpression,
   isCallExpression,
@@ -16,8 +16,8 @@ import {
   isNumericLiteral,
   isPrefixUnaryExpression,
   isTypeAliasDeclaration,
-} from "typescript/unstable/ast/is";
-import { API } from "typescript/unstable/sync";
+} from "typescript/ast/is";
+import { API } from "typescript/sync";
 import type { Sources } from "../../model-checker/raft/catalog/bugs/patch.ts";
 
 /** One change: `after` takes the place of the text from `start` to `end` in the file `path`. */
@@ -54,7 +54,7 @@ const OPERATORS: Readonly<Record<string, readonly string[]>> = {
 export function allMutations(sources: Sources): readonly Mutation[] {
   const api = new API({ cwd: ROOT });
   try {
-    const snapshot = api.updateSnapshot({ openProjects: [`${ROOT}kernel/tsconfig.json`] });
+    const snapshot = api.createSnapshot({ openProjects: [`${ROOT}kernel/tsconfig.json`] });
     const program = snapshot.getProjects()[0]?.program;
     return [...sources.keys()]
       .filter((path) => path.startsWith("kernel/") && !LEFT_OUT.some((it) => path.endsWith(it)))

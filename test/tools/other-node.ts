@@ -7,7 +7,7 @@ const ROOT = join(import.meta.dirname, "../..");
 const { engines } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
 /** The oldest release that `engines` allows. */
-export const OLDEST_NODE = `${engines.node.replace(">=", "")}.0`;
+export const OLDEST_NODE = `${engines.node.replace(">=", "")}.0.0`;
 
 /** The binary of that Node. It is installed once, and kept until the next `npm ci`. */
 export function installedNode(version: string): string {

@@ -1,5 +1,5 @@
 /** The messages between the threads of a parallel search. */
-import type { MessagePort, TransferListItem } from "node:worker_threads";
+import type { MessagePort, Transferable } from "node:worker_threads";
 import type { Findings } from "../loop.ts";
 import type { AuxiliaryDelta, PlanData } from "./table-replica.ts";
 
@@ -90,7 +90,7 @@ export type Of<K extends Kind> = Extract<ThreadMessage, { kind: K }>;
 
 /** A port or a worker. */
 interface Port {
-  postMessage(message: unknown, transfer?: readonly TransferListItem[]): void;
+  postMessage(message: unknown, transfer?: readonly Transferable[]): void;
   on(event: "message", listener: (message: ThreadMessage) => void): unknown;
 }
 
@@ -110,7 +110,7 @@ export class Channel {
     });
   }
 
-  send(message: ThreadMessage, transfer: readonly TransferListItem[] = []): void {
+  send(message: ThreadMessage, transfer: readonly Transferable[] = []): void {
     this.port.postMessage(message, transfer);
   }
 

@@ -74,7 +74,7 @@ it.each([
   [2, "violated", "violated"],
 ])("agrees with the reference search after %i passes", async (pass, expected, verdict) => {
   const short = { over: "history", holds: (path: Path) => path.length < 4 } as const;
-  const protocol = { ...relay([[..."abcd"]], 4), always: { short } };
+  const protocol: ReturnType<typeof relay> = { ...relay([[..."abcd"]], 4), always: { short } };
   const bounds = { inputs: { start: 1, pass } };
   expect(exploreUnbounded(protocol as never, bounds, 5000).verdict).toBe(expected);
   const result = await checkProtocolUnbounded(protocol, bounds, { maxStates: 1000 });

@@ -60,7 +60,7 @@ it.each(["1", "0"])(
     syncBuiltinESMExports();
     const received: Buffer[] = [];
     const server = tls.createServer({ cert, key }, (socket) => {
-      socket.on("data", (it) => received.push(it)).on("error", () => {});
+      socket.on("data", (it: Buffer) => received.push(it)).on("error", () => {});
     });
     const closed = once(server, "connection").then(([it]) => once(it, "close"));
     const from = await linkAt(await freePort(), await portOf(server));

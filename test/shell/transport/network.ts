@@ -182,7 +182,7 @@ export function hello(from: ServerId, to: ServerId, change: Record<string, unkno
 export async function raw(node: Node): Promise<{ socket: Socket; answer: () => Buffer }> {
   const socket = connect({ host: "127.0.0.1", port: node.port });
   const pieces: Buffer[] = [];
-  socket.on("data", (piece) => pieces.push(piece));
+  socket.on("data", (piece: Buffer) => pieces.push(piece));
   socket.on("error", () => {});
   await once(socket, "connect");
   return { socket, answer: () => Buffer.concat(pieces) };

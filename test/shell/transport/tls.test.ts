@@ -50,7 +50,7 @@ async function impostor(node: Node, tls: Partial<TlsOptions>, from = "n1"): Prom
     ...tls,
   });
   const pieces: Buffer[] = [];
-  socket.on("data", (piece) => pieces.push(piece));
+  socket.on("data", (piece: Buffer) => pieces.push(piece));
   socket.on("error", () => {});
   socket.on("secureConnect", () => socket.write(hello(from, node.id)));
   await closed(socket);

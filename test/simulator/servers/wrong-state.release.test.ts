@@ -2,7 +2,6 @@
 import { expect, it } from "vitest";
 import { drawPlan, tokenOf } from "../../../simulator/plan.ts";
 import { runPlan } from "../../../simulator/run.ts";
-import { hasSqliteMachine } from "../../../simulator/world/node-sqlite.ts";
 import { counter } from "../machines.ts";
 
 const RUNS = 40;
@@ -19,5 +18,5 @@ it.each([undefined, counter])("only the wrong server stops, in run set %#", (upg
     reached.add(`${/that is (.*)/.exec(text)?.[1]}: ${/wrong, through (.*)/.exec(text)?.[1]}`);
   }
   // No reader can change a database.
-  expect(reached.size, [...reached].join()).toBe(hasSqliteMachine() ? 8 : 6);
+  expect(reached.size, [...reached].join()).toBe(8);
 });
