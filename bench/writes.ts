@@ -170,7 +170,7 @@ function cellsOf({ name, inFlight, perSecond, p50, p99, cpuMicros, bytes, errors
 
 /** By a count, because a slow machine would otherwise measure the compiler. */
 async function warmUp(contender: Contender, inFlight: number): Promise<void> {
-  for (let left = warmUpWrites; left > 0; ) {
+  for (let left = warmUpWrites; left > 0;) {
     // At the measured rate, random arrivals would take minutes.
     const hurried = inFlight === RANDOM && { rate: Math.max(rate, 3000) };
     const { done } = await contender.load({ ...orderOf(inFlight, 1), ...hurried });

@@ -124,7 +124,7 @@ export function append<T>(vector: Vector<T>, value: T): Vector<T> {
 /** The vector with `values` added at its end. It copies the tail once for each leaf it fills. */
 export function appendAll<T>(vector: Vector<T>, values: readonly T[]): Vector<T> {
   let result = vector;
-  for (let done = 0; done < values.length; ) {
+  for (let done = 0; done < values.length;) {
     const count = Math.max(1, Math.min(WIDTH - result.tail.length, values.length - done));
     if (count === 1) result = append(result, values[done] as T);
     else {
@@ -189,7 +189,7 @@ export function slice<T>(vector: Vector<T>, from: number, to: number): readonly 
   assertPosition(from);
   assertPosition(to);
   const result: T[] = [];
-  for (let position = from; position < to; ) {
+  for (let position = from; position < to;) {
     const leaf = leafAt(vector, position);
     const offset = position & MASK;
     const count = Math.min(to - position, leaf.length - offset);

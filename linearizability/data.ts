@@ -6,12 +6,7 @@ const DEEPEST = 200;
 
 /** A JSON value. */
 export type Data =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Data[]
-  | { readonly [name: string]: Data };
+  null | boolean | number | string | readonly Data[] | { readonly [name: string]: Data };
 
 /**
  * Deep equality, also of bytes, Dates, class instances, and Sets and Maps in any order.

@@ -176,7 +176,7 @@ function* shortestPrefix<State, Input, Output>(
   let shortest = prefixUntil(history, times.at(-1) ?? 0);
   let low = search.reached;
   let high = times.length - 1;
-  for (let stride = 1, isGalloping = true; low < high; ) {
+  for (let stride = 1, isGalloping = true; low < high;) {
     const middle = isGalloping ? Math.min(low + stride - 1, high - 1) : (low + high) >> 1;
     const prefix = prefixUntil(history, times[middle] ?? 0);
     const answer = yield* budget.decide(new Search(model, timelineOf(model, prefix)));

@@ -43,8 +43,7 @@ export const register: Model<Data, RegisterInput, Data> = {
 
 /** As for a register; `cas` answers whether the value was `from`, and is `to` now. */
 export type CasRegisterInput =
-  | RegisterInput
-  | (Keyed & { readonly kind: "cas"; readonly from: Data; readonly to: Data });
+  RegisterInput | (Keyed & { readonly kind: "cas"; readonly from: Data; readonly to: Data });
 
 /** A register that can also be compared and set. */
 export const casRegister: Model<Data, CasRegisterInput, Data> = {

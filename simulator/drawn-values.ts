@@ -69,6 +69,6 @@ export function shrinkValues(plan: Plan, fails: (plan: Plan) => boolean): Plan {
     }
     return false;
   };
-  for (let at = 0; at < best.orders.length; ) if (!replace(at)) at++;
+  for (let at = 0; at < best.orders.length;) if (!replace(at)) at++;
   return best;
 }

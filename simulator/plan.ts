@@ -103,8 +103,7 @@ export type Commands = readonly string[] | ((random: () => number, now: number) 
 
 /** Commands of type `C`. A function gets a recent state as its third argument. */
 export type CommandsOf<C, S> =
-  | readonly C[]
-  | ((random: () => number, now: number, state: NoInfer<S>) => C);
+  readonly C[] | ((random: () => number, now: number, state: NoInfer<S>) => C);
 
 /** A jump of the clients' clock, so that timeouts of minutes and days expire. */
 export interface ClockJump {

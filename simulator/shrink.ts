@@ -58,7 +58,7 @@ export function* shrinking<K extends string = never>(
   /** Removes `size` consecutive items at a time. Returns whether the plan has shrunk. */
   function* prune(part: Part, size: number): Candidates<K, boolean> {
     const before = itemsOf(part).length;
-    for (let at = 0; at < itemsOf(part).length && attempts < ATTEMPTS; ) {
+    for (let at = 0; at < itemsOf(part).length && attempts < ATTEMPTS;) {
       const smaller = { ...best, [part]: itemsOf(part).toSpliced(at, size) };
       const seeds = size === 1 && !best.incidents ? otherSeeds : [];
       const isEnough = yield* tried(smaller, ...seeds.map((seed) => ({ ...smaller, seed })));
@@ -68,7 +68,7 @@ export function* shrinking<K extends string = never>(
   }
   const { incidents, ...onDrivers } = plan;
   if (incidents !== undefined) yield* tried(onDrivers);
-  for (let hasShrunk = true; hasShrunk && attempts < ATTEMPTS; ) {
+  for (let hasShrunk = true; hasShrunk && attempts < ATTEMPTS;) {
     hasShrunk = false;
     for (const part of PARTS) {
       for (let size = itemsOf(part).length; size >= 1; size = Math.floor(size / 2)) {

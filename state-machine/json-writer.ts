@@ -131,7 +131,7 @@ export class JsonWriter {
     const comma = open.position < 0 ? "" : ",";
     const run: unknown[] = [];
     let rest = "";
-    for (let left = room; left > 0 && rest === ""; ) {
+    for (let left = room; left > 0 && rest === "";) {
       const item = items?.next();
       const position = ++open.position;
       if (item ? item.done : position === open.length) {

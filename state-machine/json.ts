@@ -2,12 +2,7 @@
 
 /** Data that `JSON.parse(JSON.stringify(...))` gives back unchanged. */
 export type Json =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly Json[]
-  | { readonly [name: string]: Json };
+  null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
 /**
  * The constraint `T extends JsonLike<T>` holds if `T` is plain JSON. Unlike `T extends Json`, it
@@ -37,8 +32,7 @@ export type JsonPart<T> = T extends Json
 
 /** JSON leaves out a field that is `undefined`, but would turn such an item into null. */
 type JsonField<T, K extends keyof T> =
-  | JsonPart<T[K]>
-  | (T extends readonly unknown[] ? never : undefined);
+  JsonPart<T[K]> | (T extends readonly unknown[] ? never : undefined);
 
 /**
  * Where `undefined` is accepted: nowhere, in the fields of objects, or in all parts, which are

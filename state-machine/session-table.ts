@@ -95,7 +95,7 @@ function linkedAt(byClient: NumberMap<Linked>, client: number): Linked {
 
 /** All sessions, beginning with the least recently used one. O(log n) each. */
 export function* sessionsByUse(table: SessionTable): Generator<Session> {
-  for (let at = table.oldest; at !== 0; ) {
+  for (let at = table.oldest; at !== 0;) {
     const { client, sequence, response, newer } = linkedAt(table.byClient, at);
     yield { client, sequence, response };
     at = newer;

@@ -23,7 +23,7 @@ export function numberTexts(root: string, modules: ReadonlyMap<string, ModuleWor
   const found = (names: readonly string[]) => names.filter((name) => modules.has(name));
   const parsed = new Set<string>([root]);
   // The set grows as it is gone through: by all that is extended, then by one that is instantiated.
-  for (let isMore = true; isMore; ) {
+  for (let isMore = true; isMore;) {
     for (const name of parsed) {
       for (const other of found(modules.get(name)?.extended ?? [])) parsed.add(other);
     }

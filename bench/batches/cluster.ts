@@ -68,7 +68,7 @@ export class Cluster {
   }
 
   #stabilize(): void {
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       isBusy = false;
       for (const server of this.#servers.values()) {
         const { inbox } = server;

@@ -86,7 +86,7 @@ class Trial {
 
   async measure(name: string, work: () => Promise<void>, hasLongestLog = false): Promise<Phase> {
     const done = work().then(() => true);
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       isDone = await Promise.race([done, sleep(200, false)]);
       await Promise.all(this.#servers.map((it) => it.sample()));
       const failure = this.#servers.find((it) => it.failure !== null)?.failure;

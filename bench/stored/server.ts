@@ -89,7 +89,7 @@ const CALLS = {
   },
   /** Ends when the next pass of digests begins. */
   async nextPass() {
-    for (const count = passes; passes === count; ) await sleep(20);
+    for (const count = passes; passes === count;) await sleep(20);
   },
   /** Writes a small row every 10 ms, until `rest`. */
   trickle() {

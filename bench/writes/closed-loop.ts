@@ -9,7 +9,7 @@ export async function closedLoop(
   const begin = performance.now();
   const latencies: number[] = [];
   const client = async (): Promise<void> => {
-    for (let since = begin; since < begin + seconds * 1000; ) {
+    for (let since = begin; since < begin + seconds * 1000;) {
       await call();
       const now = performance.now();
       latencies.push((now - since) * 1000);

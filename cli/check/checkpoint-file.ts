@@ -157,7 +157,7 @@ export class CheckpointFile implements Checkpoint {
     head.writeUInt32LE(bytes.length, 0);
     head.writeUInt32LE(crc32(bytes), 4);
     for (const part of [head, bytes]) {
-      for (let done = 0; done < part.length; ) done += writeSync(this.target, part, done);
+      for (let done = 0; done < part.length;) done += writeSync(this.target, part, done);
     }
   }
 

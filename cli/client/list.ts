@@ -16,7 +16,7 @@ export const command = clientCommand(
   async ({ client }, { prefix, limit = Number.POSITIVE_INFINITY }) => {
     const items: Awaited<ReturnType<typeof client.list>>["items"][number][] = [];
     const start = Option.getOrElse(prefix, () => "");
-    for (let after: string | null | undefined; after !== null && items.length < limit; ) {
+    for (let after: string | null | undefined; after !== null && items.length < limit;) {
       const page = await client.list({
         prefix: start,
         limit: Math.min(1000, limit - items.length),

@@ -7,8 +7,7 @@ import { UsageError } from "./exit-codes.ts";
 import { ownCommand } from "./own-command.ts";
 
 type ToWorker =
-  | { readonly kind: "request"; readonly request: unknown }
-  | { readonly kind: "abort" | "end" };
+  { readonly kind: "request"; readonly request: unknown } | { readonly kind: "abort" | "end" };
 
 type FromWorker<Result, Progress> =
   | { readonly kind: "progress"; readonly progress: Progress }

@@ -12,7 +12,7 @@ const SHORTEST = 40;
 export function spliceOf(path: string, before: string, after: string): Splice {
   const parts: Splice["parts"][number][] = [];
   let text = "";
-  for (let at = 0; at < after.length; ) {
+  for (let at = 0; at < after.length;) {
     const start = before.indexOf(after.slice(at, at + SHORTEST));
     if (start === -1) {
       text += after[at++];

@@ -68,7 +68,7 @@ function* fairCycle(
   let owed = unfairness(Int32Array.from(shortest));
   if (owed === null) return shortest;
   const cycle: number[] = [];
-  for (let at = start; owed !== null || at !== start; ) {
+  for (let at = start; owed !== null || at !== start;) {
     for (const edge of paths.find([at], owed?.isTaken ?? isBack, isRemoved).edges) {
       cycle.push(edge);
       at = paths.targetOf(edge);

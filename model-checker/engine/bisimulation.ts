@@ -41,7 +41,7 @@ export class BisimulationClasses {
       seesProcesses ? process : (viewOf.data[process] as number),
       this.undecidedIn(setOf.data[process] as number),
     ]);
-    for (let before = 0; before !== this.count; ) {
+    for (let before = 0; before !== this.count;) {
       before = this.count;
       this.refine(closure, (process, position) => [
         this.of.get(process) as number,

@@ -23,7 +23,7 @@ export class CutOffCounter {
     const { receivers, ranks } = this.task.transitions.network;
     const { ofInputs, ofDelivery, ofAuxiliary } = this;
     const processCount = this.task.initial.length;
-    for (let at = 0; at < records.length; ) {
+    for (let at = 0; at < records.length;) {
       const packets = at + HEAD + processCount;
       const end = packets + (records[at + COUNT] as number);
       let mask = 0;

@@ -177,7 +177,7 @@ export class Episodes {
     for (let left = kinds.length; left > 0; left--) {
       const at = drawnIndex(weights, kinds.length, this.random);
       weights[at] = 0;
-      for (const untried = all.filter((it) => it.move.budget === kinds[at]); untried.length > 0; ) {
+      for (const untried = all.filter((it) => it.move.budget === kinds[at]); untried.length > 0;) {
         const [own] = untried.splice(Math.floor(this.random() * untried.length), 1) as [Own];
         const step = this.walker.take(state, own) ?? this.clearingFor(state, own);
         if (step !== null && this.walker.matters(state, step)) return step;

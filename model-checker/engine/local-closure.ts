@@ -64,7 +64,7 @@ export class ClosureBuilder {
     const ofOthers = transitions.processes.values.length - this.made;
     transitions.evaluator.isSpeculative = true;
     try {
-      for (let isMore = true; isMore; ) {
+      for (let isMore = true; isMore;) {
         isMore = false;
         for (const [position, processes] of this.processes.entries()) {
           for (let p = 0; p < processes.length; p++) {

@@ -168,7 +168,7 @@ export class Search {
    */
   expandSome(count: number, lastDepth = Number.POSITIVE_INFINITY): boolean {
     const { frontier, loop } = this;
-    for (const end = this.expanded + count; this.expanded < end && !this.isViolated; ) {
+    for (const end = this.expanded + count; this.expanded < end && !this.isViolated;) {
       if (frontier.remaining === 0 && this.depth === lastDepth && this.queue > 0) return true;
       if (frontier.remaining === 0 && !this.deepen()) return false;
       const keys = loop.expand(frontier.take(PIECE / 2));

@@ -58,7 +58,7 @@ export class Closure {
   *run(limit: number): Generator<void, ClosureEnd> {
     const { variants } = this;
     for (variants.width = 1; ; variants.width *= WIDENING) {
-      for (let before = -1; before < variants.size; ) {
+      for (let before = -1; before < variants.size;) {
         before = variants.size;
         variants.hasWaiting = false;
         const end = yield* this.sweep(limit);

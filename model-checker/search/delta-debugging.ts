@@ -13,7 +13,7 @@ export function minimised<Action>(
   let size = best.length;
   while (size > 0) {
     const before = best.length;
-    for (let from = 0; from < best.length; ) {
+    for (let from = 0; from < best.length;) {
       if (isOver(best)) return best;
       const shorter = rerun(best.toSpliced(from, size));
       if (shorter !== null && shorter.length < best.length) best = shorter;

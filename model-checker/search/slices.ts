@@ -12,7 +12,7 @@ const SLICE_MS = 30;
 
 /** `work`, with its many short slices joined into few longer ones. */
 export function* inSlices<T>(work: Generator<void, T>): Generator<void, T> {
-  for (let began = performance.now(); ; ) {
+  for (let began = performance.now(); ;) {
     const slice = work.next();
     if (slice.done === true) return slice.value;
     if (performance.now() - began < SLICE_MS) continue;

@@ -85,7 +85,7 @@ export class AbstractSearch {
     const { auxiliary } = box;
     const closures: Closure[] = [];
     // Messages that one process sends within its phase let the others do more within theirs.
-    for (let before: Inboxes | null = null; before !== box.inboxes; ) {
+    for (let before: Inboxes | null = null; before !== box.inboxes;) {
       before = box.inboxes;
       const signatures = model.signaturesIn(before);
       for (const [i, phase] of box.phases.entries()) {

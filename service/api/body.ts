@@ -102,7 +102,7 @@ function endOfString(json: string, start: number): number {
 /** Without recursion, because a body can be nested deeper than the stack. */
 function fieldsInValue(value: unknown): number {
   let count = 0;
-  for (const open = [value]; open.length > 0; ) {
+  for (const open = [value]; open.length > 0;) {
     const next = open.pop();
     if (typeof next !== "object" || next === null) continue;
     const children = Object.values(next);

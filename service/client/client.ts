@@ -71,8 +71,7 @@ export interface ChangeOptions {
 
 /** What `compareAndSet` expects of a key. `expected` null and revision 0 mean that it is absent. */
 export type Expectation =
-  | { readonly expected: string | null }
-  | { readonly expectedRevision: number };
+  { readonly expected: string | null } | { readonly expectedRevision: number };
 
 /**
  * A client. Every call fails with `Failed`, which is definite, or with `Unknown`. Throws

@@ -45,8 +45,7 @@ type Stage = "unchanged" | "in-doubt" | "added";
  * - `unfit`: it had `stored` entries and could not serve, so only those that it applies.
  */
 type Learner =
-  | { readonly mode: "catching-up" }
-  | { readonly mode: "unfit"; readonly stored: number };
+  { readonly mode: "catching-up" } | { readonly mode: "unfit"; readonly stored: number };
 
 export interface CallState {
   readonly stage: Stage;

@@ -30,7 +30,7 @@ export async function* drainFile(path: string): AsyncGenerator<Uint8Array> {
 }
 
 async function fill(target: Uint8Array, file: FileHandle, position: number): Promise<void> {
-  for (let at = 0; at < target.length; ) {
+  for (let at = 0; at < target.length;) {
     const { bytesRead } = await file.read(target, at, target.length - at, position + at);
     if (bytesRead === 0) throw new Error("a scratch file was cut short");
     at += bytesRead;

@@ -149,7 +149,7 @@ export function syncPath(path: string): void {
 }
 
 export function writeAt(file: number, bytes: Buffer, position: number): void {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     at += writeSync(file, bytes, at, bytes.length - at, position + at);
   }
 }
@@ -218,7 +218,7 @@ export async function writeAll(
   bytes: Uint8Array,
   position: number,
 ): Promise<void> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     at += (await file.write(bytes, at, bytes.length - at, position + at)).bytesWritten;
   }
 }

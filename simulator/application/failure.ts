@@ -102,7 +102,7 @@ function* candidatesOf(plan: ApplicationPlan): Generator<ApplicationPlan, unknow
 async function shrink(application: Application, first: Failed): Promise<Failed> {
   const candidates = candidatesOf(first.plan);
   let best = first;
-  for (let next = candidates.next(), steps = 0; !next.done && steps < MAX_SHRINK_STEPS; ) {
+  for (let next = candidates.next(), steps = 0; !next.done && steps < MAX_SHRINK_STEPS;) {
     const run = await runApplication(application, next.value);
     const failed = ifAlike(first, next.value, run);
     best = failed ?? best;

@@ -20,10 +20,7 @@ import type { Deadline } from "./deadline.ts";
 
 /** What a stored machine must keep. */
 export type StoredRule =
-  | "Commands Are Atomic"
-  | "Captures Are Consistent"
-  | "Installs Are Atomic"
-  | "Replicas Agree";
+  "Commands Are Atomic" | "Captures Are Consistent" | "Installs Are Atomic" | "Replicas Agree";
 
 export class Broken extends Error {
   readonly rule: StoredRule;

@@ -78,8 +78,7 @@ export interface Outcome {
 
 /** What an attempt gets. `failed` stands for a throw. */
 export type Answer =
-  | SessionResponse<unknown>
-  | { readonly kind: "failed"; readonly response: unknown };
+  SessionResponse<unknown> | { readonly kind: "failed"; readonly response: unknown };
 
 export interface World {
   readonly setup: Setup;

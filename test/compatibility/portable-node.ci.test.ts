@@ -44,7 +44,7 @@ it.each<[Kind, Kind]>([
   async function write(name: string): Promise<void> {
     const burst = Array.from({ length: 600 }, (_, at) => `${name} ${at} \n\t\u2028\ud800😀>`);
     // On a busy machine, a change of the leader may lose the burst, and then no snapshot is due.
-    for (const enough = acknowledged.length + 100; acknowledged.length < enough; ) {
+    for (const enough = acknowledged.length + 100; acknowledged.length < enough;) {
       await commit(servers, `${name} begins`);
       const leader = servers.find((it) => it.status().role === "leader");
       await Promise.allSettled(

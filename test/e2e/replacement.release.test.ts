@@ -46,7 +46,7 @@ async function replace(
   const first = await quorate(["members", "replace", old, member, ...endpoints]);
   const errors = first.stderr.replace(/^quorate members: waits until .*\n/, "");
   if (first.code !== EXIT.unknown) expect([first.code, errors]).toEqual([0, ""]);
-  for (let { code } = first; code !== 0; ) {
+  for (let { code } = first; code !== 0;) {
     const { stdout } = await quorate(["members", "list", "--json", ...endpoints]);
     const { voters, outgoingVoters } = JSON.parse(stdout);
     if (voters.includes(id) && !voters.includes(old) && outgoingVoters.length === 0) return;

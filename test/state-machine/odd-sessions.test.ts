@@ -47,7 +47,7 @@ const below = (limit: number): number => Math.floor(random() * limit);
 /** Each command is tried again at once, and many later too. */
 function commandsOf(count: number): readonly string[] {
   const commands = [openSession];
-  for (let opened = 1; commands.length < count; ) {
+  for (let opened = 1; commands.length < count;) {
     const client = Math.max(1, opened + 1 - below(5));
     const text = sessionCommand(
       client,

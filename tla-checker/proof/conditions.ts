@@ -59,13 +59,7 @@ export interface NamedTerm {
 }
 
 export type ConditionKind =
-  | "init"
-  | "lemma"
-  | "action lemma"
-  | "action"
-  | "step property"
-  | "refinement"
-  | "definedness";
+  "init" | "lemma" | "action lemma" | "action" | "step property" | "refinement" | "definedness";
 
 /** A verification condition: the hypotheses and the guards imply the goal. */
 export interface VerificationCondition {

@@ -157,7 +157,7 @@ function copyModule(source: SourceText, start: number, pieces: string[]): number
 export function commentEnd(source: SourceText, start: number): number {
   let depth = 0;
   COMMENT_MARK.lastIndex = start;
-  for (let found = COMMENT_MARK.exec(source.text); found !== null; ) {
+  for (let found = COMMENT_MARK.exec(source.text); found !== null;) {
     depth += found[0] === "(*" ? 1 : -1;
     if (depth === 0) return COMMENT_MARK.lastIndex;
     found = COMMENT_MARK.exec(source.text);

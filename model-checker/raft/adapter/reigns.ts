@@ -31,7 +31,7 @@ export class Reigns {
     const leader = this.quorums.candidate();
     yield* this.quorums.elect(leader);
     if (moves.leads(leader) && chance.happens(odds.comeback)) yield* this.comeback(leader);
-    for (let goesOn = chance.happens(odds.rule); goesOn && moves.leads(leader); ) {
+    for (let goesOn = chance.happens(odds.rule); goesOn && moves.leads(leader);) {
       const changes = this.cluster.setup.hasChanges && chance.happens(odds.configure);
       yield* changes ? this.changeMembers(leader) : this.round(leader);
       if (chance.happens(odds.snapshot / 2)) yield* this.sendSnapshot(leader);

@@ -36,7 +36,7 @@ export function shortestFailure(
   isLate: () => boolean,
 ): RandomRun {
   let best = { ...failed, run: shrunk(adapter, failed.run, isLate) };
-  for (let [effort, finds] = [0, 0]; effort < SEARCH_STEPS && finds < MAX_FINDS && !isLate(); ) {
+  for (let [effort, finds] = [0, 0]; effort < SEARCH_STEPS && finds < MAX_FINDS && !isLate();) {
     const { length } = faultyPart(best.run);
     if (length <= SHORT) break;
     const other = runOf(2 * length);
@@ -81,7 +81,7 @@ function shortest(
   isOver: () => boolean,
 ): readonly Action[] {
   let best = actions;
-  for (let length = Number.POSITIVE_INFINITY; best.length < length; ) {
+  for (let length = Number.POSITIVE_INFINITY; best.length < length;) {
     length = best.length;
     best = minimised(best, rerun, isOver);
     for (const without of removals(best)) {

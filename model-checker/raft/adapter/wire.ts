@@ -82,8 +82,7 @@ export const LocalEvent = Schema.Union([
 export type LocalEvent = typeof LocalEvent.Type;
 
 export type WireEvent =
-  | LocalEvent
-  | { readonly kind: "message"; readonly from: string; readonly message: Message };
+  LocalEvent | { readonly kind: "message"; readonly from: string; readonly message: Message };
 
 /** How a new server starts. */
 export interface Start {

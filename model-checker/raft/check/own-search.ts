@@ -31,7 +31,7 @@ export async function searchForGoals(
   const goals = goalsOf(kernel).map(({ name }) => name);
   if (goals.length === 0) return search(options);
   const runs: Counterexample[] = [];
-  for (let seconds = 0; ; ) {
+  for (let seconds = 0; ;) {
     const open = goals.filter((name) => !runs.some(({ property }) => property === name));
     const left = Math.max(0, maxSeconds - seconds);
     const result = await search({ ...options, kernel: seeking(kernel, open), maxSeconds: left });

@@ -18,8 +18,7 @@ export type Call =
 
 /** The answer to call `number`, or why the server has refused to start or has stopped. */
 export type Report =
-  | { readonly number: number; readonly reply: unknown }
-  | { readonly why: string };
+  { readonly number: number; readonly reply: unknown } | { readonly why: string };
 
 const report = (it: Report): void => void process.send?.(it);
 const end = (error: Error): void =>

@@ -113,7 +113,7 @@ export class Payments {
 
   async #list({ id, place }: Server, prefix: string): Promise<Page["items"]> {
     const items: Page["items"] = [];
-    for (let after: string | null = ""; after !== null; ) {
+    for (let after: string | null = ""; after !== null;) {
       const query = new URLSearchParams({ prefix, limit: "1000" });
       if (after !== "") query.set("after", after);
       const url = `${place.client}/v1/kv?${query}`;

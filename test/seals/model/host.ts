@@ -195,7 +195,7 @@ export class Host {
 
   /** Runs the batches that follow an input, until they have no news. */
   #settle(): void {
-    for (let news = -1; news !== this.seals.news; ) {
+    for (let news = -1; news !== this.seals.news;) {
       news = this.seals.news;
       this.seals.tick(this.#kernel);
       this.seals.prepare({ state: this.value }, "idle", () => true);

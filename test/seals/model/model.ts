@@ -14,15 +14,7 @@ import {
 import type { Scope } from "./scopes.ts";
 
 type Input =
-  | "send"
-  | "lead"
-  | "rest"
-  | "timeout"
-  | "write"
-  | "apply"
-  | "rebuild"
-  | "save"
-  | "crash";
+  "send" | "lead" | "rest" | "timeout" | "write" | "apply" | "rebuild" | "save" | "crash";
 type Event = ProtocolEvent<Letter, Input>;
 
 /** `id` stands for all fields of a host. */

@@ -79,7 +79,7 @@ it("go on while the leader is cut off, and end before another can have been elec
   const next = () =>
     cluster.servers.find((it) => it !== leader && it.driver?.status.role === "leader");
   const isWritten = () => cluster.outcomes.success - cluster.leasedReads > 2;
-  for (let asked = false; !isWritten(); ) {
+  for (let asked = false; !isWritten();) {
     if (read().answered > 0) last = cluster.now;
     const elected = next();
     if (elected !== undefined && !asked) cluster.ask(elected, "write");

@@ -62,13 +62,7 @@ interface History {
 
 /** A `crash` loses the high-water marks that were not stored yet. */
 export type Mistake =
-  | "restart"
-  | "crash"
-  | "wipe"
-  | "wipe-and-join"
-  | "foreign"
-  | "copy"
-  | "remount";
+  "restart" | "crash" | "wipe" | "wipe-and-join" | "foreign" | "copy" | "remount";
 
 export interface Scenario {
   /** The disks at the beginning. A process `n1'` runs as `n1`, on a copy of its disk. */

@@ -40,7 +40,7 @@ it("equal databases raise no alarm through an install, writes, failures and a re
   await join();
   await until(() => new Set(ranges).size === 4);
   await h.start("n2");
-  for (const goal = ranges.length + 4; ranges.length < goal; ) {
+  for (const goal = ranges.length + 4; ranges.length < goal;) {
     const both = [n1.propose("INSERT INTO t (owner) VALUES (1)"), n1.propose("nonsense")];
     await Promise.allSettled(both);
   }

@@ -74,7 +74,7 @@ describe("clocks", () => {
 
   const measuresWith = (clock: () => number) =>
     testOf(async () => {
-      for (const began = clock(); clock() - began < 2000; ) {
+      for (const began = clock(); clock() - began < 2000;) {
         const before = clock();
         await sleep(50);
         assert.equal(clock() - before, 50);

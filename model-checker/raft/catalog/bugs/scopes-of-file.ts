@@ -21,7 +21,7 @@ export function scopesOfFile(sources: Sources, path: string): ScopesOfFile {
   const seen = new Set([path]);
   const patching = (file: string): readonly Scope[] =>
     scopes.filter((scope) => textsOf(scope).some((text) => sources.get(file)?.includes(text)));
-  for (let files = [path]; files.length > 0; ) {
+  for (let files = [path]; files.length > 0;) {
     const patched = files.filter((file) => patching(file).length > 0);
     const found = new Set(patched.flatMap(patching));
     if (found.size > 0) return { patched, scopes: scopes.filter((scope) => found.has(scope)) };

@@ -123,10 +123,7 @@ class Shrinker {
   /** Each smaller cluster may need fewer actions, and fewer actions may allow a smaller cluster. */
   shrinkCluster(): void {
     this.#steps = 0;
-    for (
-      let before: Simulation | null = null;
-      before === null || compare(this.best, before) < 0;
-    ) {
+    for (let before: Simulation | null = null; before === null || compare(this.best, before) < 0;) {
       before = this.best;
       this.#tryUntilOneFails(withLowerStart(this.#candidate));
       this.#tryUntilOneFails(withFewerServers(this.#candidate));
