@@ -118,7 +118,7 @@ it.each([
   ["a random id", () => crypto.randomUUID()],
   ["the time", () => new Date().toISOString()],
 ])("a snapshot with %s raises no alarm, and its directory gets a backup", async (_, stamp) => {
-  const { folder, said, start } = site(await freeMembers());
+  const { folder, start } = site(await freeMembers());
   const stamped = () =>
     changing({ names: [] as string[] }, (it, name) => it.names.push(name), {
       snapshot: ({ names }: { names: string[] }) => JSON.stringify({ names, stamp: stamp() }),
@@ -128,7 +128,7 @@ it.each([
   const n1 = all[0]!;
   await until(async () => {
     await n1.session().propose("a");
-    return said.filter((it) => it.includes("cannot compare its state")).length === 3;
+    return all.every((it) => Number(/^quorate_digests_total (\d+)/m.exec(it.metrics())?.[1]) >= 2);
   });
   expect(all.flatMap((it) => it.status().alarms ?? [])).toEqual([]);
   await n1.takeSnapshot();

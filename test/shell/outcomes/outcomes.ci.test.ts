@@ -3,7 +3,6 @@
 import { describe, expect, it } from "vitest";
 import { recordCommand } from "../../../shell/identity/record.ts";
 import { MachineFailed } from "../../../shell/index.ts";
-import { ledgerCommand } from "../../../shell/outcomes/ledger.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { until } from "../../tools/until.ts";
 import { storeOf } from "../parts.ts";
@@ -163,17 +162,17 @@ describe("a replica that cannot reproduce a success", () => {
     const greedy = bank((text) => Number(BigInt(text)) + 5);
     const { all, start, disks, troubled } = await cluster([fixed, greedy, greedy]);
     for (const id of ids) await all[id].crash();
-    const write = writeOf([
-      opening,
-      "bob 10",
-      ledgerCommand("none", { kind: "checkpoint" }),
-      "ann 1.0",
-    ]);
+    const write = writeOf([opening, "bob 10", "ann 1.0"]);
     for (const disk of disks.values()) await storeOf(disk).write(write);
     for (const id of ["n2", "n3"]) await start(id, greedy, { digest });
     await start("n1", fixed, { digest });
-    await until(() => /n2, n3/.test(String(all.n1.status().alarms)));
-    expect(await all.n1.propose("cy 1")).toBe("paid");
+    await until(() => troubled().length === 2);
+    // The second seal begins after the round of the first has ended.
+    await until(async () => {
+      expect(await all.n1.propose("cy 0")).toBe("paid");
+      return /^quorate_digests_total [2-9]/m.test(all.n1.metrics());
+    });
+    expect((await all.n1.read()).balance).toBe(89);
     expect(troubled()).toEqual(["n2", "n3"]);
   });
 
