@@ -121,13 +121,21 @@ const presenter: CliOutput.Presenter = {
  */
 function usageMessages(errors: readonly CliError.CliError[]): readonly string[] {
   const shown = errors.filter(({ _tag }, at) => at === 0 || _tag.startsWith("Missing"));
-  return shown.map((error) => {
-    if (error._tag !== "UnrecognizedOption") return printableMessage(error.message);
-    // A flag and its value may have been quoted as one word.
-    return printableMessage(
-      error.message.replace(error.option, (it) => it.replace(/[\s:].*/s, "")),
-    );
-  });
+  return shown.map((error) =>
+    printableMessage(quotedWords(error).reduce(withoutValueOf, error.message)),
+  );
+}
+
+/** The words of the command line that `error` quotes, as it writes them. */
+function quotedWords(error: CliError.CliError): readonly string[] {
+  if (error._tag === "UnrecognizedOption") return [error.option];
+  if (error._tag !== "UnexpectedArgument") return [];
+  return error.arguments.map((it) => JSON.stringify(it).slice(1, -1));
+}
+
+/** A flag and its value may have been quoted as one word. */
+function withoutValueOf(message: string, word: string): string {
+  return /^--?\w/.test(word) ? message.replace(word, (it) => it.replace(/[\s:].*/s, "")) : message;
 }
 
 function print(stream: NodeJS.WriteStream, text: string): Effect.Effect<void> {

@@ -8,7 +8,7 @@ const parameters = {
   key: positional("key", "The key"),
   consistency: Flag.Literals("consistency", ["linearizable", "lease", "stale"]).pipe(
     Flag.withMetavar("KIND"),
-    Flag.withDescription("linearizable (default), lease (trusts clocks) or stale (may be old)"),
+    Flag.withDescription("A lease trusts clocks, and a stale read may be old"),
     Flag.withDefault("linearizable" as const),
   ),
 };

@@ -13,7 +13,7 @@ const parameters = {
   ),
   format: Flag.Literals("format", [...historyFormats, "auto"]).pipe(
     Flag.withMetavar("FORMAT"),
-    Flag.withDescription("How the history is written (default: auto)"),
+    Flag.withDescription("How the history is written"),
     Flag.withDefault("auto" as const),
   ),
   independent: switchFlag("independent", "Values are [key value], as of jepsen.independent"),

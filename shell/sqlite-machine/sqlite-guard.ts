@@ -11,6 +11,7 @@ import { type Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { DATE_FUNCTIONS, replaceDateFunctions } from "./sqlite-clock.ts";
 import { cutAtDrops, reachedBy } from "./sqlite-drops.ts";
 import type { LimitWatch } from "./sqlite-limits.ts";
+import { noteBigInts, runWithAnyRowid } from "./sqlite-rowids.ts";
 import { type About, changedTable, isPragma, refusalOf, strictRefusalOf } from "./sqlite-rules.ts";
 
 /** These give each server another value. */
@@ -185,10 +186,15 @@ export class SqliteGuard {
     const database = this.#database;
     const plain = this.#statementPrototype(false);
     const recompiled = this.#statementPrototype(true);
-    this.#wrap(database, ["prepare"], (call, [sql]) => {
+    this.#wrap(database, ["prepare"], (call, [sql, options]) => {
       this.#isPreparing = true;
       try {
-        return Object.setPrototypeOf(call(), ACTS_IN_COMPILER.test(`${sql}`) ? recompiled : plain);
+        const statement = call() as StatementSync;
+        noteBigInts(statement, Object(options).readBigInts);
+        return Object.setPrototypeOf(
+          statement,
+          ACTS_IN_COMPILER.test(`${sql}`) ? recompiled : plain,
+        );
       } finally {
         this.#isPreparing = false;
       }
@@ -264,10 +270,22 @@ export class SqliteGuard {
       const part = [...cutAtDrops(self.sourceSQL)].find((it) => it.drops !== undefined);
       return this.#dropping(attempt, part?.drops, call);
     };
-    this.#wrap(prototype, ["run", "get"], (call, given, self) => {
+    const once: Around<StatementSync> = (call, given, self) => {
       const { laden } = begin();
       if (given.some(isLarge)) laden.push(self);
       return step(self, call);
+    };
+    this.#wrap(prototype, ["get"], once);
+    this.#wrap(prototype, ["run"], (call, given, self) =>
+      once(() => runWithAnyRowid(native, self, call), given, self),
+    );
+    this.#wrap(prototype, ["setReadBigInts"], (call, [isOn], self) => {
+      call();
+      noteBigInts(self, isOn);
+    });
+    this.#wrap(prototype, ["stat"], (call) => {
+      if (this.#attempt?.strictness !== "judging") return call();
+      throw this.#attempt.refuse("call stat of a statement, which counts for one connection");
     });
     this.#wrap(prototype, ["all"], (call, given, self) => {
       if (begin().strictness === "lax") return step(self, call);

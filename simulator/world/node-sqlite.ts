@@ -83,6 +83,7 @@ class Durability {
 }
 
 type Connection = DatabaseSync & { readonly durability: Durability };
+type PrepareOptions = Parameters<DatabaseSync["prepare"]>[1];
 
 function connectionClass(): new (path: string) => Connection {
   return class extends DatabaseSync {
@@ -101,8 +102,8 @@ function connectionClass(): new (path: string) => Connection {
       this.durability.execute(sql, () => super.exec(this.durability.rewritten(sql)));
     }
 
-    override prepare(sql: string): StatementSync {
-      const statement = super.prepare(this.durability.rewritten(sql));
+    override prepare(sql: string, options?: PrepareOptions): StatementSync {
+      const statement = super.prepare(this.durability.rewritten(sql), options);
       if (sql !== "COMMIT" && !sql.includes("wal_checkpoint")) return statement;
       const run = statement.run.bind(statement);
       const get = statement.get.bind(statement);

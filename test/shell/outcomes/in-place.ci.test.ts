@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { backupServer, MachineFailed } from "../../../shell/index.ts";
 import { ledgerCommand } from "../../../shell/outcomes/ledger.ts";
 import { restored } from "../../../shell/replica/snapshot-contents.ts";
@@ -301,15 +301,12 @@ describe("while commands go on", () => {
     expect([0, 1]).toContain(state.get(FIRST)! - state.get(LAST)!);
   });
 
-  it("digests accuse only a replica that differs", async () => {
-    // On a busy machine, the check would drop these digests as too slow.
-    using _clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
+  it("seals accuse only a replica that differs", async () => {
     const generous = bank((text) => whole(text) + 1, SIZE);
-    const { all, alarmed } = await cluster([large(), large(), generous]);
-    await during(all.n1.propose, () => until(() => alarmed().length === 3));
-    await until(() => /that of n1, n2:/.test(String(all.n3.status().alarms)));
-    for (const server of [all.n1, all.n2])
-      expect(server.status().alarms).toEqual([expect.stringContaining("that of n3:")]);
+    const { all, alarmed, troubled } = await cluster([large(), large(), generous]);
+    await during(all.n1.propose, () => until(() => troubled().length > 0 && alarmed().length > 0));
+    expect(troubled()).toEqual(["n3"]);
+    expect(all.n1.status().alarms).toEqual([expect.stringContaining("n3")]);
   });
 });
 

@@ -158,7 +158,11 @@ describe("a replica that cannot reproduce a success", () => {
   });
 
   it("outvotes no replica that can", async () => {
-    const digest = (state: { balance: number }): string => String(state.balance);
+    let seals = 0;
+    const digest = ({ balance }: { balance: number }): string => {
+      if (balance === 89) seals++;
+      return String(balance);
+    };
     const greedy = bank((text) => Number(BigInt(text)) + 5);
     const { all, start, disks, troubled } = await cluster([fixed, greedy, greedy]);
     for (const id of ids) await all[id].crash();
@@ -167,10 +171,10 @@ describe("a replica that cannot reproduce a success", () => {
     for (const id of ["n2", "n3"]) await start(id, greedy, { digest });
     await start("n1", fixed, { digest });
     await until(() => troubled().length === 2);
-    // The second seal begins after the round of the first has ended.
+    // A seal begins only after the round of the last one has ended.
     await until(async () => {
       expect(await all.n1.propose("cy 0")).toBe("paid");
-      return /^quorate_digests_total [2-9]/m.test(all.n1.metrics());
+      return seals >= 3;
     });
     expect((await all.n1.read()).balance).toBe(89);
     expect(troubled()).toEqual(["n2", "n3"]);

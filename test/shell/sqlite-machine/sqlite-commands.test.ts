@@ -26,6 +26,34 @@ it.each<Work>([
   expect(values()).toEqual([1, 2]);
 });
 
+it("a rowid beyond 2^53 is stored, and `run` gives it as the program has asked", async () => {
+  const { apply, values } = await opened();
+  const [sql, id] = ["INSERT INTO t VALUES (?, ?)", 2n ** 60n];
+  const switched = (db: DatabaseSync) => {
+    const statement = db.prepare(sql);
+    statement.setReadBigInts(true);
+    return statement;
+  };
+  const ways = [
+    (db: DatabaseSync) => db.prepare(sql),
+    (db: DatabaseSync) => db.prepare(sql, { readBigInts: true }),
+    switched,
+  ];
+  const rowids = ways.map((way, at) => apply((db) => way(db).run(id + BigInt(at), at)));
+  expect(rowids).toEqual([
+    { changes: 1, lastInsertRowid: 2 ** 60 },
+    { changes: 1n, lastInsertRowid: id + 1n },
+    { changes: 1n, lastInsertRowid: id + 2n },
+  ]);
+  expect(values()).toEqual([0, 1, 2]);
+  const read = (db: DatabaseSync) => {
+    const statement = db.prepare("SELECT 7 AS x");
+    statement.run();
+    return statement.get()!["x"];
+  };
+  expect(apply(read)).toBe(7);
+});
+
 const catching = (db: DatabaseSync) => {
   const statement = db.prepare("INSERT OR ROLLBACK INTO t (x) VALUES (?)");
   for (const x of [5, 1, 6]) {
@@ -52,6 +80,7 @@ it.each<[Work, string]>([
   [wrapping, "AUTOINCREMENT"],
   [redefining, "active statements"],
   [(db) => db.applyChangeset(Uint8Array.of(1, 2, 3)), "changeset is malformed"],
+  [(db) => Object(db.prepare("SELECT 1")).stat("run"), "must not call stat"],
   ["PRAGMA schema_version", "must not use PRAGMA schema_version"],
   ["SELECT file FROM pragma_database_list", "must not use PRAGMA database_list"],
   [`${insert(5)}; COMMIT; BEGIN`, "must not begin or end a transaction"],

@@ -13,10 +13,9 @@ const switchable = (...names: string[]) => `export const chosen = {};
   ${names.map((it) => `export const ${it} = (...args) => chosen.code.${it}(...args);`).join("\n")}`;
 
 const sources = new Map(
-  globSync("{kernel,spec/statement,spec/statement/progress}/*.ts", { cwd: root }).map((path) => [
-    path.replaceAll("\\", "/"),
-    readFileSync(`${root}/${path}`, "utf8"),
-  ]),
+  globSync("{kernel,state-machine,spec/statement,spec/statement/progress}/*.ts", { cwd: root }).map(
+    (path) => [path.replaceAll("\\", "/"), readFileSync(`${root}/${path}`, "utf8")],
+  ),
 )
   .set("kernel/index.ts", switchable("step", "recover", "durableAfter", "initialDurable"))
   .set("host/index.ts", switchable("startHost", "stepHost"));

@@ -80,7 +80,11 @@ export function runOfFullServers(seed: number, killsLeader: boolean): RealRun {
   const plan = { ...drawn, orders, faults: [...drawn.faults, ...death], incidents: [] };
   const { finding } = runPlan({ machine: counter, bugs: { kernel, timing: TIMING } }, plan);
   if (finding !== null) throw new Error(`seed ${seed}: ${finding.what}`);
-  return { calls, calm };
+  // A fault that changes the members waits for a leader, so it may outlast its plan.
+  const change = calls.findLast(
+    (it) => it.at < calm.to && "event" in it && it.event.kind === "propose-configuration",
+  );
+  return { calls, calm: { ...calm, from: Math.max(calm.from, (change?.at ?? 0) + AFTERMATH) } };
 }
 
 export async function runOfPortableServers(seed: number, killsLeader: boolean): Promise<RealRun> {
