@@ -37,9 +37,10 @@ export class ShrunkBy<T> extends fc.Arbitrary<T> {
 
   shrink(value: T): ReturnType<fc.Arbitrary<T>["shrink"]> {
     const values = this.#shrinks(value).map((it) => new fc.Value(it, undefined));
-    // Versions 4 and 5 of fast-check have different classes of streams. This is an empty one.
+    // Version 5 of fast-check takes any iterator. Version 4 needs a stream, like this empty one.
     const none = fc.constant(value).shrink(value, 0);
-    return ("join" in none ? none.join(values.values()) : values.values()) as typeof none;
+    if (none instanceof Iterator) return values.values();
+    return (none as unknown as { join(more: unknown): never }).join(values.values());
   }
 }
 

@@ -7,6 +7,7 @@
  */
 import { hash } from "node:crypto";
 import * as fc from "fast-check";
+import { numbersOfRuns } from "../lib/tables/xorshift.ts";
 import { unlessThrows } from "../shell/interfaces/error-message.ts";
 import type {
   AppliedCommand,
@@ -270,7 +271,7 @@ function propertyOf<S, R>(
     counter.count(withFaultNames(own.run, own.plan));
     if (own.run.finding !== null || isReplay) return own;
     const another = (run: number): Plan =>
-      fc.sample(drafts, { seed: (draft.seed + run) | 0, numRuns: 1, unbiased: true })[0] as Plan;
+      drafts.generate(new fc.Random(numbersOfRuns(draft.seed + run)()), undefined).value;
     return gaps.close(another) ?? own;
   };
   const shrinks = (draft: Plan): readonly Plan[] => {

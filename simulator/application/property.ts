@@ -72,6 +72,7 @@ export function applicationProperty<S, R, K extends CommandForm = undefined>(
   let passed: ApplicationPlan | null = null;
   let deploys = false;
   const seeds = replayed === null ? fc.noBias(fc.integer()) : fc.constant(replayed.seed);
+  // Version 4 of fast-check needs this name for an asynchronous predicate.
   const property = fc.asyncProperty(fc.noShrink(seeds), async (seed) => {
     // If even the first run fails, this one can show later that runs leave something behind.
     if (counter.runs === 0 && replayed === null) {

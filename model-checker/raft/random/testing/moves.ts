@@ -1,6 +1,7 @@
 /** What the properties share: runs as flat data, and a check that returns its violation. */
 import * as fc from "fast-check";
 import { randomIntegers } from "../../../../lib/tables/random-numbers.ts";
+import { numbersOfRuns } from "../../../../lib/tables/xorshift.ts";
 import { refuseUnknown, requireCount } from "./options.ts";
 import { printedAs } from "./printed.ts";
 
@@ -44,19 +45,17 @@ export function randomOf(seed: number): fc.Random {
   return new fc.Random(numbers as never);
 }
 
-/** Only version 4 has a synchronous runner. Our properties need no shrinking, so a loop does. */
+/**
+ * Makes the same runs as `fc.assert` with this seed, but synchronously, which version 5 of
+ * fast-check cannot. Our properties need no shrinking, so a loop does.
+ */
 function firstFailure<T>(
   property: PropertyOf<T>,
   { runs, seed }: SeededRuns,
 ): { error: unknown } | null {
-  const check: typeof fc.check | undefined = Reflect.get(fc, "check");
-  if (check !== undefined) {
-    const { failed, errorInstance } = check(property, { numRuns: runs, seed });
-    return failed ? { error: errorInstance } : null;
-  }
-  const random = randomOf(seed);
+  const nextNumbers = numbersOfRuns(seed);
   for (let run = 0; run < runs; run++) {
-    const failure = property.run(property.generate(random, run).value);
+    const failure = property.run(property.generate(new fc.Random(nextNumbers()), run).value, {});
     if (failure !== null) return "error" in failure ? failure : { error: failure };
   }
   return null;
