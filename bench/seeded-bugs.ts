@@ -4,7 +4,7 @@
  * and the others in a seeded order, so that the bugs which fit into the budget are a random sample.
  */
 import { parseArgs } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { randomNumbers } from "../lib/tables/random-numbers.ts";
 import {
   type Bug,
@@ -14,6 +14,7 @@ import {
   kernelProperty,
   kernelWith,
 } from "../model-checker/raft/random/testing/index.ts";
+import { runDetailsOf } from "../test/tools/run-details.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -37,13 +38,9 @@ async function measure(bug: Bug) {
   const property = kernelProperty(await kernelWith(bug), { shrink: false });
   const start = cpuSeconds();
   // A failed precondition, with no skips allowed, ends the check.
-  property.beforeEach(() => fc.pre(cpuSeconds() - start < limit));
-  let error: unknown = null;
-  try {
-    error = fc.check(property, { seed, numRuns: 1e9, maxSkipsPerRun: 0 }).errorInstance;
-  } catch (thrown) {
-    if (!fc.PreconditionFailure.isFailure(thrown)) throw thrown;
-  }
+  const plugins = [fc.beforeEach(() => fc.pre(cpuSeconds() - start < limit))];
+  const parameters = { seed, numRuns: 1e9, maxSkipsPerRun: 0, plugins };
+  const { errorInstance: error } = await runDetailsOf(property, parameters);
   if (error !== null && !(error instanceof KernelViolation)) throw error;
   const seconds = cpuSeconds() - start;
   const found = error !== null && seconds <= limit ? error.property : null;

@@ -70,6 +70,9 @@ const CASES: readonly Case[] = [
   ["cli", 'await fs.mkdir(\n  "a",\n  { recursive },\n);', "plugin"],
   ["shell", 'mkdirSync("a");\nrmSync("b", { recursive: true });', null],
   ["test", 'mkdirSync("a", { recursive: true });', null],
+  // A test that does not await `fc.assert`, or a helper that calls it, ends before its verdict.
+  ["test", "async function holds() {}\nholds();", "noFloatingPromises"],
+  ["test", "async function holds() {}\nawait holds();", null],
 ];
 const FILES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(CASES.map(([folder, text], at) => [`${folder}/${at}.ts`, text])),

@@ -9,16 +9,17 @@ import { simulate } from "../../simulator/index.ts";
 import { tokenOf } from "../../simulator/plan.ts";
 import { jobQueue, lockService, outbox } from "../simulator/application/applications.ts";
 import { counter } from "../simulator/machines.ts";
+import { runDetailsOf } from "../tools/run-details.ts";
 import tokens from "./releases/5a7e926/application-tokens.json" with { type: "json" };
 
 const applications = { jobQueue, lockService, outbox };
 const OTHER_RUN = /this token is from quorate 0\.10\.0 or earlier.* other timing/;
 const NO_PASS = /its pass does not show that the failure is gone/;
 
-function replayed({ application, bug }: (typeof tokens)[number], replay: string) {
+async function replayed({ application, bug }: (typeof tokens)[number], replay: string) {
   const { machine, test } = applications[application as keyof typeof applications];
   const property = applicationProperty(machine as never, test(bug) as never, { replay });
-  return fc.assert(property, { numRuns: 1 }).catch((thrown) => thrown.cause);
+  return await fc.assert(property, { numRuns: 1 }).catch((thrown) => thrown.cause);
 }
 
 it.each(tokens)("a token of $bug never passes, and says that its run is another", async (it) => {
@@ -38,7 +39,7 @@ it("the same holds for the tokens of a state machine's simulation", async () => 
   const failing = { commands, replay: earlier, invariant: (count: number) => count === 0 };
   expect(() => simulate(counter, failing)).toThrow(OTHER_RUN);
   const property = clusterProperty(counter, { commands: fc.constant("up"), replay: earlier });
-  expect((await fc.check(property, { numRuns: 1 })).errorInstance).toMatchObject({
+  expect((await runDetailsOf(property, { numRuns: 1 })).errorInstance).toMatchObject({
     message: expect.stringMatching(NO_PASS),
   });
 });

@@ -1,7 +1,7 @@
 /** The explorer without its page: stories, bugs and addresses. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { excerpts, scripts } from "../../explorer/content.ts";
 import { addressOf, parseAddress } from "../../explorer/model/address.ts";
@@ -188,9 +188,9 @@ describe("an address", () => {
     expect(run).toMatchObject({ start: "3pcw1b2", bug: "vote-twice" });
   });
 
-  it("brings back whatever happened to a cluster", () => {
+  it("brings back whatever happened to a cluster", async () => {
     const picks = fc.array(fc.nat(), { maxLength: 25 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom("3", "5"), picks, (start, picks) => {
         const run = played(initialRun(start, null), picks);
         const at = picks.length % run.frames.length;

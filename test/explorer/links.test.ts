@@ -1,5 +1,5 @@
 /** Links of the explorer: each names one run, and a damaged one names none. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { addressOf, parseLink } from "../../explorer/model/address.ts";
 import { linkTo } from "../../explorer/model/link.ts";
@@ -39,8 +39,8 @@ const action = fc.oneof(
   word,
 );
 
-it("decoding undoes encoding for every action of a trace", () => {
-  fc.assert(
+it("decoding undoes encoding for every action of a trace", async () => {
+  await fc.assert(
     fc.property(action, (text) => {
       expect(encodeAction(text)).toMatch(/^[\w*,+|#-]+$/);
       expect(decodeAction(encodeAction(text))).toBe(text);

@@ -1,15 +1,15 @@
 /** The page stores each seeded bug as a diff against the kernel's bundle. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { spliced, spliceOf } from "../../explorer/model/splice.ts";
 
-test("a splice turns the old text into the new one", () => {
+test("a splice turns the old text into the new one", async () => {
   const passage = fc.record({
     kept: fc.string({ minLength: 75 }),
     old: fc.string(),
     now: fc.string(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(passage), (passages) => {
       const before = passages.map(({ kept, old }) => kept + old).join("");
       const after = passages.map(({ kept, now }) => kept + now).join("");

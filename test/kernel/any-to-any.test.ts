@@ -1,5 +1,5 @@
 /** Changes from any set of members to any other (§4.3), and logs with many of them (§4.1). */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Configuration,
@@ -89,8 +89,8 @@ function settled(leader: State): State {
 }
 
 describe("a change from any members to any others", () => {
-  it("any two quorums of neighbouring configurations share a server", () => {
-    fc.assert(
+  it("any two quorums of neighbouring configurations share a server", async () => {
+    await fc.assert(
       fc.property(target, target, (from, to) => {
         const both = joint(from.voters, to.voters);
         for (const [a, b] of [
@@ -109,8 +109,8 @@ describe("a change from any members to any others", () => {
     );
   });
 
-  it("a membership change passes through the joint configuration and ends", () => {
-    fc.assert(
+  it("a membership change passes through the joint configuration and ends", async () => {
+    await fc.assert(
       fc.property(ledByN1, target, (from, to) => {
         fc.pre(JSON.stringify(from) !== JSON.stringify(to));
         const leader = readyLeader(from);
@@ -131,8 +131,8 @@ describe("a change from any members to any others", () => {
     );
   });
 
-  it("the leader tracks exactly the members in force, and keeps what it knows of them", () => {
-    fc.assert(
+  it("the leader tracks exactly the members in force, and keeps what it knows of them", async () => {
+    await fc.assert(
       fc.property(ledByN1, target, (from, to) => {
         fc.pre(JSON.stringify(from) !== JSON.stringify(to));
         const leader = readyLeader(from);
@@ -147,8 +147,8 @@ describe("a change from any members to any others", () => {
     );
   });
 
-  it("a joint configuration needs a majority of each set, however many others agree", () => {
-    fc.assert(
+  it("a joint configuration needs a majority of each set, however many others agree", async () => {
+    await fc.assert(
       fc.property(ledByN1, target, fc.subarray([...SERVERS]), (from, to, answering) => {
         fc.pre(from.voters.join() !== to.voters.join());
         const begun = happens(readyLeader(from), change(to)).state;
@@ -186,8 +186,8 @@ function lastOf(bootstrap: Configuration, log: readonly Entry[]): Configuration 
 describe("a server that lags behind several configurations", () => {
   const bootstrap = cluster(3);
 
-  it("a server uses the last configuration in its log, however the entries arrive", () => {
-    fc.assert(
+  it("a server uses the last configuration in its log, however the entries arrive", async () => {
+    await fc.assert(
       fc.property(logs, fc.nat(8), (log, cut) => {
         const have = log.slice(0, cut);
         const append = message("append-entries-request", {
@@ -201,8 +201,8 @@ describe("a server that lags behind several configurations", () => {
     );
   });
 
-  it("a server falls back to the last configuration left when a later leader overwrites some", () => {
-    fc.assert(
+  it("a server falls back to the last configuration left when a later leader overwrites some", async () => {
+    await fc.assert(
       fc.property(logs, fc.nat(8), (log, cut) => {
         const kept = log.slice(0, cut);
         const append = message("append-entries-request", {
@@ -218,9 +218,9 @@ describe("a server that lags behind several configurations", () => {
     );
   });
 
-  it("a server knows all its configurations again after a restart, from any snapshot", () => {
+  it("a server knows all its configurations again after a restart, from any snapshot", async () => {
     const config = kernelConfig("n1");
-    fc.assert(
+    await fc.assert(
       fc.property(logs, fc.nat(8), (log, at) => {
         const index = Math.min(at, log.length);
         const bootstrapped = initialDurable(bootstrap);

@@ -1,5 +1,5 @@
 /** Proposals in batches: one write, few messages, and all commands or none. Thesis §10.2.2. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Event } from "../../kernel/index.ts";
 import { append, appendAll, emptyVector } from "../../kernel/vector.ts";
@@ -37,13 +37,13 @@ describe("a batch", () => {
     ]);
   });
 
-  it("is taken exactly if each command would be, and then leaves the same log", () => {
+  it("is taken exactly if each command would be, and then leaves the same log", async () => {
     const commands = fc.array(fc.string({ maxLength: 4 }), { minLength: 1, maxLength: 70 });
     const limits = fc.record({
       maxCommandChars: fc.integer({ min: 3, max: 6 }),
       maxUncommittedChars: fc.nat(60),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(commands, limits, (all, options) => {
         let [singly, isRefused] = [leader, false];
         for (const text of all) {
@@ -77,8 +77,8 @@ describe("a batch", () => {
   });
 });
 
-it("a vector has the same shape, whether its elements came together or one by one", () => {
-  fc.assert(
+it("a vector has the same shape, whether its elements came together or one by one", async () => {
+  await fc.assert(
     fc.property(fc.nat(1100), fc.array(fc.nat(100), { maxLength: 20 }), (start, sizes) => {
       let [together, singly] = [emptyVector<number>(start), emptyVector<number>(start)];
       for (const size of sizes) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   baseIndex,
@@ -218,8 +218,8 @@ function checkLeader({ before, host }: ObservedStep): void {
 }
 
 describe("in random runs with crashes and slow disks", () => {
-  const holds = (check: (taken: ObservedStep) => void) =>
-    fc.assert(
+  const holds = async (check: (taken: ObservedStep) => void) =>
+    await fc.assert(
       fc.property(scenario, ({ bootstrap, moves, ...options }) => {
         const start = boot(kernelConfig("n1", options), initialDurable(bootstrap));
         for (const taken of run(start, moves)) check(taken);
@@ -227,25 +227,25 @@ describe("in random runs with crashes and slow disks", () => {
       { numRuns: 300 },
     );
 
-  it("persist comes first, exactly when term, vote or log changed", () => {
-    holds(checkWrites);
+  it("persist comes first, exactly when term, vote or log changed", async () => {
+    await holds(checkWrites);
   });
 
-  it("all writes together give the term, vote and log of the state", () => {
-    holds(checkReplay);
+  it("all writes together give the term, vote and log of the state", async () => {
+    await holds(checkReplay);
   });
 
-  it("no vote or acknowledgement leaves before it is stored", () => {
-    holds(checkPromises);
+  it("no vote or acknowledgement leaves before it is stored", async () => {
+    await holds(checkPromises);
   });
 
-  it("a leader counts only what it has stored, and a single voter leads only by a stored vote", () => {
-    holds(checkLeader);
+  it("a leader counts only what it has stored, and a single voter leads only by a stored vote", async () => {
+    await holds(checkLeader);
   });
 });
 
 describe("the random runs cover the rules", () => {
-  it("random runs elect, append, truncate, commit and step down", () => {
+  it("random runs elect, append, truncate, commit and step down", async () => {
     const seen = new Set<string>();
     const note = ({ before, result }: ObservedStep): void => {
       const { state, effects } = result;
@@ -255,7 +255,7 @@ describe("the random runs cover the rules", () => {
       for (const effect of effects) seen.add(isSend(effect) ? effect.message.kind : effect.kind);
       for (const reason of ignoredFor(result)) seen.add(reason);
     };
-    const all = fc.sample(scenario, { numRuns: 6000, seed: 1 });
+    const all = await fc.sample(scenario, { numRuns: 6000, seed: 1 });
     for (const { bootstrap, moves, ...options } of all) {
       const start = boot(kernelConfig("n1", options), initialDurable(bootstrap));
       for (const taken of run(start, moves)) note(taken);

@@ -1,5 +1,5 @@
 /** Flow control: limits on a leader's proposals, and on the entries in flight to a peer (§10.2). */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type AppendEntriesRequest,
@@ -123,14 +123,14 @@ describe("what would exceed maxUncommittedChars is refused as overloaded", () =>
     expect(JSON.stringify(deposed)).not.toContain("uncommittedChars");
   });
 
-  it("the count of uncommitted characters always equals the sum over the log", () => {
+  it("the count of uncommitted characters always equals the sum over the log", async () => {
     const index = fc.integer({ min: 1, max: 12 });
     const event = fc.oneof(
       fc.string({ maxLength: 4 }).map(propose),
       fc.tuple(index, fc.constantFrom("n2", "n3")).map(([to, from]) => accepted(to, from)),
       index.map((to): Event => ({ kind: "persisted", currentTerm: 1, lastIndex: to, lastTerm: 1 })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 30 }), (events) => {
         let state = open;
         for (const it of events) {

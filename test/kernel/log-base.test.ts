@@ -1,6 +1,6 @@
 /** A compacted log answers queries as the whole log would. */
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   appendEntries,
@@ -116,8 +116,8 @@ const cutLog = fc
   .map(([terms, at]) => ({ terms: terms.sort((a, b) => a - b), base: at % (terms.length + 1) }));
 
 describe("a compacted log against the whole one", () => {
-  it("a compacted log answers like the whole one, for every index and term", () => {
-    fc.assert(
+  it("a compacted log answers like the whole one, for every index and term", async () => {
+    await fc.assert(
       fc.property(cutLog, ({ terms, base }) => {
         const whole = appendEntries(emptyLog, entries(terms));
         const cut = compactTo(whole, base);
@@ -135,8 +135,8 @@ describe("a compacted log against the whole one", () => {
     );
   });
 
-  it("compacting and replacing a suffix give the same log in either order", () => {
-    fc.assert(
+  it("compacting and replacing a suffix give the same log in either order", async () => {
+    await fc.assert(
       fc.property(cutLog, fc.nat(), fc.nat(70), ({ terms, base }, at, count) => {
         const whole = appendEntries(emptyLog, entries(terms));
         const first = base + 1 + (at % (terms.length - base + 1));

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   appendEntries,
@@ -116,8 +116,8 @@ describe("first and last index of a term, as a search through all entries finds 
     expect(lastIndexOfTerm(logOf(own), term)).toBe(last);
   });
 
-  it("the first and last index of a term are those that a search finds", () => {
-    fc.assert(
+  it("the first and last index of a term are those that a search finds", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 6 })),
         fc.integer({ min: 1, max: 7 }),
@@ -141,8 +141,8 @@ const replacement = fc.record({
 });
 
 describe("a log behaves like an array of entries", () => {
-  it("a log equals an array after any changes, and old versions stay valid (L3)", () => {
-    fc.assert(
+  it("a log equals an array after any changes, and old versions stay valid (L3)", async () => {
+    await fc.assert(
       fc.property(fc.array(replacement, { maxLength: 20 }), (replacements) => {
         const versions: { log: Log; array: readonly Entry[] }[] = [{ log: emptyLog, array: [] }];
         let { log, array } = { log: emptyLog, array: [] as readonly Entry[] };

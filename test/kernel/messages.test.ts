@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Message, validateMessage } from "../../kernel/index.ts";
 import { cluster, command, configurationEntry, message, noOp, oneOfEach } from "./build.ts";
@@ -207,8 +207,8 @@ describe("a field that no server knows is refused, wherever it is", () => {
 });
 
 describe("validateMessage never throws, whatever it is given", () => {
-  it("validateMessage never throws, and finds an error in anything that is no message", () => {
-    fc.assert(
+  it("validateMessage never throws, and finds an error in anything that is no message", async () => {
+    await fc.assert(
       fc.property(fc.anything({ withNullPrototype: true, withSparseArray: true }), (value) => {
         expect(typeof validateMessage(value)).toBe("string");
       }),
@@ -216,7 +216,7 @@ describe("validateMessage never throws, whatever it is given", () => {
     );
   });
 
-  it("validateMessage never throws, whatever one field of a message is", () => {
+  it("validateMessage never throws, whatever one field of a message is", async () => {
     const fields = [
       "kind",
       "from",
@@ -226,7 +226,7 @@ describe("validateMessage never throws, whatever it is given", () => {
       "entries",
       "leaderCommit",
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...fields), fc.anything(), (field, value) => {
         const error = validateMessage({ ...append, [field]: value });
         expect(error === null || error.length > 0).toBe(true);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Configuration,
@@ -93,8 +93,8 @@ describe("learners never count", () => {
 });
 
 describe("against the definition, by enumerating subsets", () => {
-  it("isQuorum equals its definition, for all small clusters", () => {
-    fc.assert(
+  it("isQuorum equals its definition, for all small clusters", async () => {
+    await fc.assert(
       fc.property(configurations, fc.subarray(everyone), (it, members) => {
         expect(isQuorum(it, members)).toBe(isQuorumByDefinition(it, members));
       }),
@@ -102,9 +102,9 @@ describe("against the definition, by enumerating subsets", () => {
     );
   });
 
-  it("quorumMatchIndex is the highest index that a quorum has stored", () => {
+  it("quorumMatchIndex is the highest index that a quorum has stored", async () => {
     const matches = fc.array(fc.nat(6), { minLength: 9, maxLength: 9 });
-    fc.assert(
+    await fc.assert(
       fc.property(configurations, matches, (it, match) => {
         const matchIndexOf = (id: ServerId) => match[everyone.indexOf(id)] ?? 0;
         const isAgreed = (index: number) =>
@@ -119,9 +119,9 @@ describe("against the definition, by enumerating subsets", () => {
     );
   });
 
-  it("any two quorums of one configuration share a voter", () => {
+  it("any two quorums of one configuration share a voter", async () => {
     const members = () => fc.subarray(everyone);
-    fc.assert(
+    await fc.assert(
       fc.property(configurations, members(), members(), (it, one, other) => {
         fc.pre(isQuorum(it, one) && isQuorum(it, other));
         expect(one.some((id) => it.voters.includes(id) && other.includes(id))).toBe(true);

@@ -1,5 +1,5 @@
 /** One server under random, well-formed input from peers, not all of whom are correct. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   baseIndex,
   type Durable,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type AppendEntriesRequest,
@@ -399,8 +399,8 @@ function suffix(from: number, steps: readonly boolean[]): readonly number[] {
 describe("if the logs differ in any way, the consistency check leads to the same log in the end (§3.5)", () => {
   const steps = fc.array(fc.boolean(), { maxLength: 12 });
 
-  it("any two logs become equal with at most one rejection per term, and one more", () => {
-    fc.assert(
+  it("any two logs become equal with at most one rejection per term, and one more", async () => {
+    await fc.assert(
       fc.property(steps, steps, steps, (shared, own, other) => {
         const prefix = suffix(1, shared);
         const base = prefix.at(-1) ?? 1;

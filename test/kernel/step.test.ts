@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Event,
@@ -195,9 +195,9 @@ const STATES: readonly (readonly [string, State])[] = [
 const someState = fc.constantFrom(...STATES.map(([, state]) => deepFreeze(state)));
 
 describe("step is total: input from peers and clients never throws", () => {
-  it("no message makes step throw, whatever it contains", () => {
+  it("no message makes step throw, whatever it contains", async () => {
     const anything = fc.anything({ withNullPrototype: true, withBigInt: true, withDate: true });
-    fc.assert(
+    await fc.assert(
       fc.property(someState, anything, (state, value) => {
         const result = receive(state, value as Message);
         expect(result.effects).toMatchObject([{ kind: "ignored", reason: "malformed" }]);
@@ -207,7 +207,7 @@ describe("step is total: input from peers and clients never throws", () => {
     );
   });
 
-  it("a message with one wrong field does not make step throw, and the error is named", () => {
+  it("a message with one wrong field does not make step throw, and the error is named", async () => {
     const append = message("append-entries-request", {
       term: 3,
       prevLogIndex: 1,
@@ -228,7 +228,7 @@ describe("step is total: input from peers and clients never throws", () => {
       "n3",
       null,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(someState, almost, odd, fc.boolean(), (state, [it, at, any], value, mild) => {
         const fields = Object.keys(it);
         const field = fields[at % fields.length] as string;
@@ -253,8 +253,8 @@ describe("step is total: input from peers and clients never throws", () => {
     }
   });
 
-  it("no proposal makes step throw", () => {
-    fc.assert(
+  it("no proposal makes step throw", async () => {
+    await fc.assert(
       fc.property(someState, fc.anything(), (state, value) => {
         fc.pre(typeof value !== "string");
         const result = happens(state, { kind: "propose", command: value as string });
@@ -278,8 +278,8 @@ describe("a broken internal invariant always throws", () => {
 });
 
 describe("step is pure", () => {
-  it("step changes nothing that it is given, and equal input gives equal output", () => {
-    fc.assert(
+  it("step changes nothing that it is given, and equal input gives equal output", async () => {
+    await fc.assert(
       fc.property(scenario, ({ bootstrap, moves, ...options }) => {
         const config = deepFreeze(kernelConfig("n1", options));
         const start = boot(config, deepFreeze(initialDurable(bootstrap)));
@@ -293,8 +293,8 @@ describe("step is pure", () => {
     );
   });
 
-  it("a state survives being written as JSON", () => {
-    fc.assert(
+  it("a state survives being written as JSON", async () => {
+    await fc.assert(
       fc.property(scenario, ({ bootstrap, moves, ...options }) => {
         const start = boot(kernelConfig("n1", options), initialDurable(bootstrap));
         const last = run(start, moves).at(-1)?.result ?? { state: start.state, effects: [] };
@@ -305,8 +305,8 @@ describe("step is pure", () => {
 });
 
 describe("one server, whatever its peers say", () => {
-  it("a term and a commit index never fall, and a vote never changes within its term", () => {
-    fc.assert(
+  it("a term and a commit index never fall, and a vote never changes within its term", async () => {
+    await fc.assert(
       fc.property(scenario, ({ bootstrap, moves, ...options }) => {
         const start = boot(kernelConfig("n1", options), initialDurable(bootstrap));
         for (const { before, result } of run(start, moves)) {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   append,
@@ -135,8 +135,8 @@ it("slice outside the bounds throws", () => {
 });
 
 describe("a vector behaves like an array", () => {
-  it("after any changes, every version of a vector equals its array", () => {
-    fc.assert(
+  it("after any changes, every version of a vector equals its array", async () => {
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 25 }), (changes) => {
         const versions: { vector: Vector<number>; array: readonly number[] }[] = [
           { vector: emptyVector(), array: [] },
@@ -161,8 +161,8 @@ describe("a vector behaves like an array", () => {
     );
   });
 
-  it("a vector equals its array around 32768 elements, where the third level begins", () => {
-    fc.assert(
+  it("a vector equals its array around 32768 elements, where the third level begins", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 32_700, max: LONGEST }),
         fc.nat(120),
@@ -203,11 +203,11 @@ describe("dropping a prefix: the shape is a function of start and length alone",
     },
   );
 
-  it("after any changes with dropped prefixes, every version of a vector equals its array", () => {
-    fc.assert(fc.property(fc.array(operation, { maxLength: 25 }), checkOperations));
+  it("after any changes with dropped prefixes, every version of a vector equals its array", async () => {
+    await fc.assert(fc.property(fc.array(operation, { maxLength: 25 }), checkOperations));
   });
 
-  it("a vector equals its array wherever a level begins, up to the tenth", () => {
+  it("a vector equals its array wherever a level begins, up to the tenth", async () => {
     const starts = fc.tuple(
       fc.integer({ min: 4, max: 10 }),
       fc.integer({ min: 1, max: 7 }),
@@ -228,7 +228,7 @@ describe("dropping a prefix: the shape is a function of start and length alone",
         if (cut < array.length) expect(at(vector, start + cut)).toBe(array[cut]);
       }
     });
-    fc.assert(property, { numRuns: 100 });
+    await fc.assert(property, { numRuns: 100 });
   });
 
   it("a vector equals its array around position 2^31 and at the last safe integer", () => {

@@ -1,5 +1,5 @@
 /** The checker agrees with the brute-force oracle for every model, and respects its limits. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkLinearizability, type Data, type History } from "../../linearizability/index.ts";
 import { anyHistory, atomicHistory, type Sample, samples } from "./histories.ts";
@@ -23,10 +23,10 @@ function verdictOf<State, Input>(
 }
 
 describe.each(samples)("%s", (_, withSample) => {
-  it("gets the verdict of the brute-force oracle", () => {
-    withSample((sample) => {
+  it("gets the verdict of the brute-force oracle", async () => {
+    await withSample(async (sample) => {
       const seen = { linearizable: 0, violated: 0 };
-      fc.assert(
+      await fc.assert(
         fc.property(anyHistory(sample, 6), (history) => {
           const expected = isLinearizable(sample.model, history) ? "linearizable" : "violated";
           seen[expected]++;
@@ -38,9 +38,9 @@ describe.each(samples)("%s", (_, withSample) => {
     });
   });
 
-  it("is accepted where an object did each operation at one moment", () => {
-    withSample((sample) => {
-      fc.assert(
+  it("is accepted where an object did each operation at one moment", async () => {
+    await withSample(async (sample) => {
+      await fc.assert(
         fc.property(atomicHistory(sample, 14), (history) => {
           expect(verdictOf(sample, history)).toBe("linearizable");
         }),
@@ -49,10 +49,10 @@ describe.each(samples)("%s", (_, withSample) => {
     });
   });
 
-  it("gets the verdict of the brute-force oracle after one answer is changed", () => {
-    withSample((sample) => {
+  it("gets the verdict of the brute-force oracle after one answer is changed", async () => {
+    await withSample(async (sample) => {
       const changes = fc.record({ at: fc.nat(), output: sample.outputs });
-      fc.assert(
+      await fc.assert(
         fc.property(atomicHistory(sample, 7), changes, (atomic, { at, output }) => {
           const history = atomic.map((it, place) => {
             if (it.response === null || place !== at % atomic.length) return it;

@@ -1,5 +1,5 @@
 /** The failing part of a history is minimal: each claim about it is checked by the oracle. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   checkLinearizability,
@@ -21,10 +21,10 @@ function only<Input>(
 }
 
 describe.each(samples)("%s", (_, withSample) => {
-  it("prefix and core are not linearizable, and nothing less is", () => {
-    withSample(({ model, ...sample }) => {
+  it("prefix and core are not linearizable, and nothing less is", async () => {
+    await withSample(async ({ model, ...sample }) => {
       let violations = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(anyHistory(sample, 6), (history) => {
           const result = checkLinearizability(model, history);
           if (result.verdict !== "violated") return;

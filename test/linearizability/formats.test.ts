@@ -1,5 +1,5 @@
 /** The history formats. Invalid input gives an error with its line, never an exception. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   checkLinearizability,
@@ -246,8 +246,8 @@ describe("any text", () => {
     fc.json(),
   );
 
-  it("is read or is an error with a line that it has, in every format and for every model", () => {
-    fc.assert(
+  it("is read or is an error with a line that it has, in every format and for every model", async () => {
+    await fc.assert(
       fc.property(texts, fc.constantFrom(...historyFormats, "auto" as const), (text, format) => {
         const calls = parseHistory(text, format);
         for (const named of namedModels.values()) {

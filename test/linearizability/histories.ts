@@ -1,5 +1,5 @@
 /** Random histories: linearizable ones, and arbitrary ones. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type CasRegisterInput,
   casRegister,
@@ -95,10 +95,10 @@ const coins: Sample<string, CoinInput> = {
 };
 
 /** A callback that is generic in the types of a sample. */
-export type ForAnySample = <State, Input>(sample: Sample<State, Input>) => void;
+export type ForAnySample = <State, Input>(sample: Sample<State, Input>) => Promise<void>;
 
 /** Every sample by the name of its model. */
-export const samples: readonly (readonly [string, (test: ForAnySample) => void])[] = [
+export const samples: readonly (readonly [string, (test: ForAnySample) => Promise<void>])[] = [
   ["register", (test) => test(registers)],
   ["cas-register", (test) => test(casRegisters)],
   ["key-value", (test) => test(keyValues)],
@@ -162,7 +162,9 @@ export function atomicHistory<State, Input>(
   });
   const plans = fc.array(plan, { maxLength: most, size: "max" });
   return plans.chain((chosen) =>
-    fc.infiniteStream(sample.outputs).map((drawn) => carriedOut(sample, chosen, drawn)),
+    fc
+      .iterator(sample.outputs, { minLength: Infinity })
+      .map((drawn) => carriedOut(sample, chosen, drawn)),
   );
 }
 

@@ -1,5 +1,5 @@
 /** Long histories with writes whose outcome is unknown are decided quickly, by the pre-check. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   checkLinearizability,
@@ -68,8 +68,8 @@ it("a queue that answers what nobody enqueued is a violation, however many used 
 });
 
 describe.each(samples)("the pre-check of a history of a %s", (_, withSample) => {
-  it("calls nothing impossible that some order explains", () => {
-    withSample((sample) => {
+  it("calls nothing impossible that some order explains", async () => {
+    await withSample(async (sample) => {
       const { model } = sample;
       const property = fc.property(anyHistory(sample, 6), (history) => {
         const names = new Set(history.map(({ input }) => model.partition?.(input)));
@@ -79,7 +79,7 @@ describe.each(samples)("the pre-check of a history of a %s", (_, withSample) => 
           expect(isLinearizable(model, part)).toBe(false);
         }
       });
-      fc.assert(property, { numRuns: 1500 });
+      await fc.assert(property, { numRuns: 1500 });
     });
   });
 });

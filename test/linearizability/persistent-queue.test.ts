@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type Data, queue, unknown } from "../../linearizability/index.ts";
 import { itemsOf, persistentQueue } from "../../linearizability/persistent-queue.ts";
@@ -6,7 +6,7 @@ import { itemsOf, persistentQueue } from "../../linearizability/persistent-queue
 const inputOf = (value: Data) =>
   value === null ? ({ kind: "dequeue" } as const) : ({ kind: "enqueue", value } as const);
 
-it("the persistent queue acts as an array does, and equal items make equal states", () => {
+it("the persistent queue acts as an array does, and equal items make equal states", async () => {
   const { initial, step, equal } = persistentQueue;
   const values = fc.array(fc.option(fc.nat(9), { freq: 3 }), { minLength: 100, maxLength: 200 });
   const property = fc.property(values, (all) => {
@@ -19,5 +19,5 @@ it("the persistent queue acts as an array does, and equal items make equal state
     expect(itemsOf(state)).toEqual(items);
     expect(equal?.(state, fresh)).toBe(true);
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });

@@ -1,5 +1,5 @@
 /** A history gets the correct verdict in every common file format, or is refused. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   checkLinearizability,
@@ -82,7 +82,7 @@ it.each([
   expect(verdict(edn(writeThenRead(written, read)))).toContain(expected);
 });
 
-it("JSON is read as JSON.parse reads it, where that is exact", () => {
+it("JSON is read as JSON.parse reads it, where that is exact", async () => {
   const numbers = fc
     .double({ noNaN: true, noDefaultInfinity: true })
     .map((it) => it.toExponential());
@@ -93,15 +93,15 @@ it("JSON is read as JSON.parse reads it, where that is exact", () => {
     );
     expect(isHistoryError(calls) ? calls : calls[0]?.invoke.value).toEqual(JSON.parse(text));
   });
-  fc.assert(property, { numRuns: 200, seed: 1 });
+  await fc.assert(property, { numRuns: 200, seed: 1 });
 });
 
-it("integers of JSON are equal exactly where BigInt says so", () => {
+it("integers of JSON are equal exactly where BigInt says so", async () => {
   const property = fc.property(fc.bigInt(1n, 10n ** 24n), fc.bigInt(0n, 1n), (a, step) => {
     const found = verdict(json(writeThenRead(`${a}`, `${a + step}00e-2`)));
     expect(found).toBe(step === 0n ? "linearizable" : "violated");
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it("pairs of jepsen.independent are split on request, and refused otherwise", () => {

@@ -69,7 +69,7 @@ export class Cluster<S, R> {
   /** Lets time pass until `promise` is settled. */
   async wait<V>(promise: Promise<V>, limit?: number): Promise<V> {
     const ended: unknown[] = [];
-    Promise.allSettled([promise]).then((it) => ended.push(it));
+    void Promise.allSettled([promise]).then((it) => ended.push(it));
     await this.until(() => ended.length > 0, limit);
     return promise;
   }

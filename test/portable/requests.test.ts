@@ -110,9 +110,9 @@ it("a listener hears each command in order until it leaves, and may call the ser
   const heard: unknown[] = [];
   const leave = leader.onApplied((event) => {
     if (heard.push(event) === 2) leave();
-    leader.propose(`after ${leader.status().appliedIndex}`);
+    void leader.propose(`after ${leader.status().appliedIndex}`);
   });
-  leader.propose("first");
+  void leader.propose("first");
   await cluster.run(100);
   expect(heard).toEqual([
     { kind: "applied", index: 2, command: "first", result: 0 },

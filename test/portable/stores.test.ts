@@ -161,7 +161,7 @@ it("a `stop` from inside the store waits for that write", async () => {
   const cluster = new Cluster(list);
   const server = await cluster.found(["a"]);
   cluster.writeMs = () => {
-    server.stop();
+    void server.stop();
     return 300;
   };
   server.propose("x").catch(() => {});

@@ -1,5 +1,5 @@
 /** No hint proves what is false: random ones, of any form, for a loop that miscounts. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { discharge } from "../../prover/discharge.ts";
 import { HINTS, KERNEL, Subject } from "../../prover/raft/subject.ts";
@@ -72,7 +72,7 @@ const anyHint = fc.oneof(
   fc.tuple(when, record).map(([c, it]) => `{ ...(${c} && ${it}) }`),
 );
 
-it.each(["loop", "lemma"])("random hints of a %s prove nothing false", (key) => {
+it.each(["loop", "lemma"])("random hints of a %s prove nothing false", async (key) => {
   const trials = fc.record({
     start: fc.constantFrom("1", "flag ? 1 : 0"),
     guard: fc.constantFrom("", NOT_EMPTY, "if (!flag) return 0;"),
@@ -82,5 +82,5 @@ it.each(["loop", "lemma"])("random hints of a %s prove nothing false", (key) => 
     trials,
     (it) => !isProved({ ...it, loop: "{}", lemma: "{}", [key]: it.hint }),
   );
-  fc.assert(isSound, { numRuns: 60, seed: SEED });
+  await fc.assert(isSound, { numRuns: 60, seed: SEED });
 });

@@ -65,7 +65,7 @@ test.each([
   expect(() => check(body)).toThrow("a calculation that could reach 2^53");
 });
 
-test("no random program that is accepted leaves the safe integers in Node", () => {
+test("no random program that is accepted leaves the safe integers in Node", async () => {
   const top = "const seen = (n) => { if (!Number.isSafeInteger(n)) throw n; return n; }";
   const isExact = (body: string, args: Arguments) => {
     check(body, args);
@@ -73,7 +73,7 @@ test("no random program that is accepted leaves the safe integers in Node", () =
     return "compared" as const;
   };
   const sample = { bodies: anyGrowingBody, inputs: largeArguments, share: 1 / 4 };
-  checkPrograms(isExact, { ...sample, depth: 2, numRuns: 300 });
+  await checkPrograms(isExact, { ...sample, depth: 2, numRuns: 300 });
 });
 
 const boundOf = (name: string) => LEMMA_BOUNDS.of(name) as number;

@@ -1,5 +1,5 @@
 /** Small programs of the prover's subset, and arguments for them. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** The parameters of every program. */
 export interface Arguments {

@@ -1,5 +1,5 @@
 /** Runs a program in Node and in the prover, on symbols that are assumed to have Node's values. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import type { Z3Package } from "../../lib/z3.ts";
 import { discharge } from "../../prover/discharge.ts";
@@ -152,10 +152,10 @@ interface Sample {
 }
 
 /** Checks random programs, and that enough of them were compared. */
-export function checkPrograms(
+export async function checkPrograms(
   check: (body: string, args: Arguments) => Outcome,
   { depth, numRuns, bodies = anyBody, inputs = anyArguments, share = 1 / 2 }: Sample,
-): void {
+): Promise<void> {
   const outcomes: Outcome[] = [];
   const agrees = (body: string, args: Arguments): void => {
     try {
@@ -165,7 +165,7 @@ export function checkPrograms(
       outcomes.push("refused");
     }
   };
-  fc.assert(fc.property(bodies(depth), inputs, agrees), {
+  await fc.assert(fc.property(bodies(depth), inputs, agrees), {
     numRuns,
     seed: SEED,
     endOnFailure: true,

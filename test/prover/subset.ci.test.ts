@@ -20,23 +20,30 @@ afterAll(z3.close);
 const ARGS: Arguments = { a: 4, b: 0, xs: [3, 1, 2], ns: ["v", "u"], r: { p: 1, o: null } };
 
 describe("random programs", () => {
-  test("an unrolled run has Node's result", () => {
-    checkPrograms((body, args) => checkUnrolled(z3, body, args), { depth: 2, numRuns: 12 });
+  test("an unrolled run has Node's result", async () => {
+    await checkPrograms((body, args) => checkUnrolled(z3, body, args), { depth: 2, numRuns: 12 });
   });
 
-  test("no proof excludes Node's result", () => {
-    checkPrograms((body, args) => checkProof(z3, body, args), { depth: 2, numRuns: 8 });
+  test("no proof excludes Node's result", async () => {
+    await checkPrograms((body, args) => checkProof(z3, body, args), { depth: 2, numRuns: 8 });
   });
 
-  test("nor does one with a loop that changes its behaviour late", () => {
+  test("nor does one with a loop that changes its behaviour late", async () => {
     // Many of these programs are meant to be refused.
     const sample = { bodies: anyLateBody, inputs: largeArguments, share: 1 / 8 };
-    checkPrograms((body, args) => checkProof(z3, body, args), { ...sample, depth: 1, numRuns: 50 });
+    await checkPrograms((body, args) => checkProof(z3, body, args), {
+      ...sample,
+      depth: 1,
+      numRuns: 50,
+    });
   });
 
-  test("nor does one with large numbers", () => {
+  test("nor does one with large numbers", async () => {
     const sample = { bodies: anyGrowingBody, inputs: largeArguments, depth: 1, numRuns: 50 };
-    checkPrograms((body, args) => checkProof(z3, body, args, "const seen = (n) => n"), sample);
+    await checkPrograms(
+      (body, args) => checkProof(z3, body, args, "const seen = (n) => n"),
+      sample,
+    );
   });
 });
 

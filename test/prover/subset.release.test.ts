@@ -6,10 +6,10 @@ import { checkPrograms, checkProof, checkUnrolled } from "./subset-runs.ts";
 const z3 = await loadZ3();
 afterAll(z3.close);
 
-test("an unrolled run has Node's result", () => {
-  checkPrograms((body, args) => checkUnrolled(z3, body, args), { depth: 3, numRuns: 200 });
+test("an unrolled run has Node's result", async () => {
+  await checkPrograms((body, args) => checkUnrolled(z3, body, args), { depth: 3, numRuns: 200 });
 });
 
-test("no proof excludes Node's result", () => {
-  checkPrograms((body, args) => checkProof(z3, body, args), { depth: 3, numRuns: 120 });
+test("no proof excludes Node's result", async () => {
+  await checkPrograms((body, args) => checkProof(z3, body, args), { depth: 3, numRuns: 120 });
 });

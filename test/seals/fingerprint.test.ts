@@ -1,5 +1,5 @@
 /** What a print takes for equal, and what it costs. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { defaultRestore, defaultSnapshot } from "../../state-machine/index.ts";
 import { fingerprintOf, finished, Meter } from "../../state-machine/seals/fingerprint.ts";
@@ -62,13 +62,13 @@ const values = fc.letrec((tie) => ({
   ),
 })).value;
 
-it("prints are equal just if the states are, also after a snapshot", () => {
+it("prints are equal just if the states are, also after a snapshot", async () => {
   const property = fc.property(values, values, (one, other) => {
     expect(kindOf([one], [other])).toBe(textOf(one) === textOf(other) ? "equal" : "differs");
     const state = new Map([["rows", one]]);
     expect(kindOf(state, defaultRestore(defaultSnapshot(state)))).toBe("equal");
   });
-  fc.assert(property, { seed: SEED, numRuns: 500 });
+  await fc.assert(property, { seed: SEED, numRuns: 500 });
 });
 
 it("a row of a long list counts like one of a short list", () => {

@@ -94,7 +94,7 @@ describe("a machine that changes in place", () => {
     expect(() => simulate(tally(change), { ...few, length: 12, mayThrow: true })).toThrow(said);
   });
 
-  it("may have typed commands, also in a property, which shrinks them", () => {
+  it("may have typed commands, also in a property, which shrinks them", async () => {
     const machine = {
       command,
       initial: { sum: 0 },
@@ -107,7 +107,7 @@ describe("a machine that changes in place", () => {
       fc.record({ by: fc.nat(9) }),
       fc.constant(() => ({ by: 0 })),
     );
-    const check = (most: number) => () => {
+    const check = async (most: number) => {
       const invariant = ({ sum }: { sum: number }) => sum <= most;
       const property = clusterProperty(machine, {
         commands,
@@ -115,10 +115,10 @@ describe("a machine that changes in place", () => {
         length: 8,
         wholeServers: 0,
       });
-      fc.assert(property, { seed: 1, numRuns: 5 });
+      await fc.assert(property, { seed: 1, numRuns: 5 });
     };
-    check(100)();
-    expect(check(0)).toThrow(/Counterexample: \[1 command and 0 faults \(\w{8}\)\]/);
+    await check(100);
+    await expect(check(0)).rejects.toThrow(/Counterexample: \[1 command and 0 faults \(\w{8}\)\]/);
   });
 });
 
@@ -133,7 +133,7 @@ describe.runIf("setAuthorizer" in process.getBuiltinModule("node:sqlite").Databa
     const short = { ...few, length: 10 };
     const inFile = () => ({ file: join(newFolder(), "notes"), schema });
 
-    it("runs in each form without its file, and its invariant gets databases", () => {
+    it("runs in each form without its file, and its invariant gets databases", async () => {
       const invariant = (db: DatabaseSync, before: DatabaseSync) =>
         countOf(db) === 0 || countOf(db) === countOf(before) + 1;
       const options = inFile();
@@ -150,7 +150,7 @@ describe.runIf("setAuthorizer" in process.getBuiltinModule("node:sqlite").Databa
       const bytes = sqliteMachine({ ...options, command: "bytes", apply: add });
       const commands = fc.uint8Array();
       const property = clusterProperty(bytes, { commands, invariant, length: 5, wholeServers: 0 });
-      fc.assert(property, { seed: 1, numRuns: 2 });
+      await fc.assert(property, { seed: 1, numRuns: 2 });
       expect(existsSync(options.file)).toBe(false);
     });
 

@@ -6,6 +6,7 @@ import { z } from "zod";
 import { clusterProperty } from "../../simulator/fast-check.ts";
 import { type SimulationError, simulate } from "../../simulator/index.ts";
 import { typedMachine } from "../../state-machine/index.ts";
+import { runDetailsOf } from "../tools/run-details.ts";
 
 type Payment = { cents: number; kind: "in" | "out" };
 
@@ -46,9 +47,12 @@ it("it is found if both machines take texts", () => {
   expect(() => simulate(machine, { ...few, upgradeFrom, commands })).toThrow(FOUND);
 });
 
-it("it is found by fast-check", () => {
+it("it is found by fast-check", async () => {
   const options = { upgradeFrom: first, commands: fc.constant({ cents: 100 }), wholeServers: 0 };
-  const result = fc.check(clusterProperty(careless, options), { seed: 1, endOnFailure: true });
+  const result = await runDetailsOf(clusterProperty(careless, options), {
+    seed: 1,
+    endOnFailure: true,
+  });
   expect(String(result.errorInstance)).toMatch(FOUND);
 });
 

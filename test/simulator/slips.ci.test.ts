@@ -9,6 +9,7 @@ import { clusterPlans, clusterProperty } from "../../simulator/fast-check.ts";
 import { SimulationError, simulate, simulateStored } from "../../simulator/index.ts";
 import { tokenOf } from "../../simulator/plan.ts";
 import { checkDeterminism } from "../../state-machine/index.ts";
+import { runDetailsOf } from "../tools/run-details.ts";
 import { counter } from "./machines.ts";
 
 const few = { seed: 1, runs: 1, length: 6, faults: [], commands: ["up"] };
@@ -130,29 +131,31 @@ describe("a workload", () => {
     ["is ignored", picky, /changed the state.*"UP" is answered -1/],
     ["is refused", refusing, /changed the state.*`check` refuses "UP": too loud/],
     ["throws", throwing(new Error("too loud")), /changed the state.*"UP" throws: too loud/],
-  ])("fails if each command %s", (_, machine, expected) => {
+  ])("fails if each command %s", async (_, machine, expected) => {
     const { seed, runs, ...options } = { ...few, mayThrow: true };
     expect(() => simulate(machine, { ...options, seed, runs, commands: () => "UP" })).toThrow(
       expected,
     );
     const property = clusterProperty(machine, { ...options, commands: fc.constant("UP") });
-    expect(String(fc.check(property, { seed, numRuns: 1 }).errorInstance)).toMatch(expected);
+    expect(String((await runDetailsOf(property, { seed, numRuns: 1 })).errorInstance)).toMatch(
+      expected,
+    );
   });
 
-  it.for([1, 2, 3])("passes if its only run is unlucky, with seed %i", (seed) => {
+  it.for([1, 2, 3])("passes if its only run is unlucky, with seed %i", async (seed) => {
     const commands = ["up", "a", "b", "c"];
     expect(simulate(picky, { ...few, commands, length: 1, seed }).runs).toBe(1);
     const property = clusterProperty(picky, { commands: fc.constantFrom(...commands), length: 3 });
-    expect(fc.check(property, { seed, numRuns: 1 }).failed).toBe(false);
+    expect((await runDetailsOf(property, { seed, numRuns: 1 })).failed).toBe(false);
   });
 
-  it("reports a violation of a run that was added for a gap, also by its path", () => {
+  it("reports a violation of a run that was added for a gap, also by its path", async () => {
     const commands = fc.constantFrom("up", ..."abcdefgh");
     const options = { commands, invariant: (count: number) => count === 0, length: 3 };
-    const first = fc.check(clusterProperty(picky, options), { seed: 1, numRuns: 1 });
+    const first = await runDetailsOf(clusterProperty(picky, options), { seed: 1, numRuns: 1 });
     expect(first.errorInstance).toBeInstanceOf(SimulationError);
     const path = first.counterexamplePath ?? "";
-    const again = fc.check(clusterProperty(picky, options), { seed: 1, path });
+    const again = await runDetailsOf(clusterProperty(picky, options), { seed: 1, path });
     expect(String(again.errorInstance)).toBe(String(first.errorInstance));
   });
 });

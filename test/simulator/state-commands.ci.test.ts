@@ -5,6 +5,7 @@ import { z } from "zod";
 import { sqliteMachine } from "../../shell/index.ts";
 import { clusterPlans, clusterProperty } from "../../simulator/fast-check.ts";
 import { SimulationError, simulate } from "../../simulator/index.ts";
+import { runDetailsOf } from "../tools/run-details.ts";
 
 function thrownBy(work: () => unknown): SimulationError {
   try {
@@ -16,8 +17,11 @@ function thrownBy(work: () => unknown): SimulationError {
   throw new Error("it has passed");
 }
 
-function checked(property: ReturnType<typeof clusterProperty>, seed = 1): SimulationError {
-  const { errorInstance } = fc.check(property, { seed });
+async function checked(
+  property: ReturnType<typeof clusterProperty>,
+  seed = 1,
+): Promise<SimulationError> {
+  const { errorInstance } = await runDetailsOf(property, { seed });
   expect(errorInstance).toBeInstanceOf(SimulationError);
   return errorInstance as SimulationError;
 }
@@ -48,11 +52,11 @@ describe("a command that depends on the state", () => {
     expect(error.report).toContain(thrownBy(() => simulate(jobs(1), options)).report);
   });
 
-  it("shows a changed rule without a version, to both kits", () => {
+  it("shows a changed rule without a version, to both kits", async () => {
     const upgradeFrom = jobs(1);
     const errors = [
       thrownBy(() => simulate(jobs(2), { commands, upgradeFrom, seed: 1 })),
-      checked(clusterProperty(jobs(2), { commands: drawn, upgradeFrom })),
+      await checked(clusterProperty(jobs(2), { commands: drawn, upgradeFrom })),
     ];
     for (const { report } of errors) {
       expect(report).toMatch(/^Your Upgrade: .* has another state after "complete 10\d\d"/);
@@ -64,7 +68,7 @@ describe("a command that depends on the state", () => {
     "a rest parameter": (...given: unknown[]) => next(given[2] as Job),
     "a wrapper": vi.fn((...given: Parameters<typeof commands>) => commands(...given)),
   };
-  it.each(Object.entries(hidden))("gets the state behind %s", (_, make) => {
+  it.each(Object.entries(hidden))("gets the state behind %s", async (_, make) => {
     const short = { invariant, length: 12, faults: [] };
     const options = { ...short, commands: make as typeof commands, seed: 1 };
     expect(thrownBy(() => simulate(jobs(1), options)).rule).toBe("Your Invariant");
@@ -72,7 +76,7 @@ describe("a command that depends on the state", () => {
       commands: fc.constant((...given: [number, Job]) => options.commands(null, ...given)),
       ...short,
     });
-    expect(checked(property).rule).toBe("Your Invariant");
+    expect((await checked(property)).rule).toBe("Your Invariant");
   });
 
   it("gets a state that it only compares", () => {
@@ -127,9 +131,11 @@ describe("a command that depends on the state", () => {
     expect(counts.size).toBeGreaterThan(2);
   });
 
-  it("is refused by clusterPlans, which has no machine", () => {
+  it("is refused by clusterPlans, which has no machine", async () => {
     const plans = clusterPlans({ commands: drawn as never });
-    expect(() => fc.sample(plans, { seed: 1 })).toThrow("only `clusterProperty` has a state");
+    await expect(fc.sample(plans, { seed: 1 })).rejects.toThrow(
+      "only `clusterProperty` has a state",
+    );
   });
 });
 
@@ -146,13 +152,13 @@ describe("a function with a counter", () => {
     expect(simulate(ids, options).counts["commands"]).toBe(calls);
   });
 
-  it("has its failure shrunk and replayed, by both kits", () => {
+  it("has its failure shrunk and replayed, by both kits", async () => {
     let calls = 0;
     const make = () => `add ${calls++}`;
     const invariant = (all: readonly string[]) => !all.includes("add 7");
     const first = thrownBy(() => simulate(ids, { commands: make, invariant, seed: 1 }));
     calls = 0;
-    const second = checked(clusterProperty(ids, { commands: fc.constant(make), invariant }));
+    const second = await checked(clusterProperty(ids, { commands: fc.constant(make), invariant }));
     for (const { report, replay } of [first, second]) {
       expect(report).toContain("This run has 1 command and 0 faults");
       const again = thrownBy(() => simulate(ids, { commands: make, invariant, replay }));
@@ -164,20 +170,23 @@ describe("a function with a counter", () => {
 describe("clusterProperty", () => {
   const sum = { initial: 0, apply: (n: number, add: string) => ({ state: n + +add, response: 0 }) };
 
-  it("shrinks the values in commands, and its path repeats that", () => {
+  it("shrinks the values in commands, and its path repeats that", async () => {
     const options = { commands: fc.nat(1e6).map(String), invariant: (n: number) => n < 5000 };
-    const { errorInstance, counterexamplePath } = fc.check(clusterProperty(sum, options), {
-      seed: 1,
-    });
+    const { errorInstance, counterexamplePath } = await runDetailsOf(
+      clusterProperty(sum, options),
+      {
+        seed: 1,
+      },
+    );
     expect(String(errorInstance)).toContain('does not hold after "5000"');
-    const again = fc.check(clusterProperty(sum, options), {
+    const again = await runDetailsOf(clusterProperty(sum, options), {
       seed: 1,
       path: counterexamplePath ?? "",
     });
     expect(String(again.errorInstance)).toBe(String(errorInstance));
   });
 
-  it("needs few runs to report a snapshot that reorders a queue", () => {
+  it("needs few runs to report a snapshot that reorders a queue", async () => {
     let applied = 0;
     const queue = {
       initial: new Map<string, boolean>(),
@@ -191,7 +200,9 @@ describe("clusterProperty", () => {
     };
     const upgradeFrom = { ...queue, apply: queue.apply.bind(queue) };
     const options = { commands: fc.constantFrom("2", "10", "a"), upgradeFrom };
-    expect(checked(clusterProperty(queue, options)).report).toMatch(/This run has [2-4] commands/);
+    expect((await checked(clusterProperty(queue, options))).report).toMatch(
+      /This run has [2-4] commands/,
+    );
     expect(applied).toBeLessThan(500_000);
   });
 
@@ -204,12 +215,12 @@ describe("clusterProperty", () => {
     expect(property.coverage().reached).toContain("elections");
   });
 
-  it("keeps the error and the line of an expect in an invariant", () => {
+  it("keeps the error and the line of an expect in an invariant", async () => {
     const options = {
       commands: fc.constant("1"),
       invariant: (n: number) => expect([n]).toEqual([0]),
     };
-    const error = checked(clusterProperty(sum, options));
+    const error = await checked(clusterProperty(sum, options));
     expect(error.cause).toMatchObject({ actual: [1], expected: [0] });
     expect(error.report).toMatch(/\n {2}at state-commands.ci.test.ts:\d+/);
   });

@@ -79,9 +79,9 @@ describe("a correct upgrade", () => {
     expect(counts["rollbacks"]).toBeGreaterThan(counts["rollbacks refused"] as number);
   });
 
-  it("passes as a property of fast-check", () => {
+  it("passes as a property of fast-check", async () => {
     const options = { commands: fc.constantFrom(...commands), upgradeFrom: first, invariant };
-    fc.assert(clusterProperty(second, options), { seed: SEED, numRuns: 8 });
+    await fc.assert(clusterProperty(second, options), { seed: SEED, numRuns: 8 });
   });
 
   it("needs no version if nothing changes, and gives the same hash again", () => {

@@ -1,5 +1,5 @@
 /** Exactly-once holds of the kernel's sessions, and is seen to break where they are broken. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Patch } from "../../model-checker/raft/catalog/bugs/bug.ts";
 import { bugNamed } from "../../model-checker/raft/catalog/bugs/index.ts";
@@ -9,6 +9,7 @@ import { exactlyOnceViolation } from "../../spec/index.ts";
 import { openSession, sessionCommand, withSessions } from "../../state-machine/index.ts";
 import { sessionCommands } from "../state-machine/session-commands.ts";
 import { agreesWithOracle } from "../state-machine/session-oracle.ts";
+import { runDetailsOf } from "../tools/run-details.ts";
 
 const RUNS = 1000;
 
@@ -45,15 +46,15 @@ const misbehaviours: readonly (Patch & { readonly about: string })[] = [
 ];
 
 /** A shortest sequence with a violation; null where none of the runs has one. */
-function search(faultOf: (commands: readonly string[]) => string | null) {
+async function search(faultOf: (commands: readonly string[]) => string | null) {
   const property = fc.property(sessionCommands, (commands) => faultOf(commands) === null);
-  const { counterexample } = fc.check(property, { numRuns: RUNS, seed: 1 });
+  const { counterexample } = await runDetailsOf(property, { numRuns: RUNS, seed: 1 });
   return counterexample?.[0] ?? null;
 }
 
 describe("exactly-once", () => {
-  it.each([1, 2, 3])("holds with at most %i sessions", (maxSessions) => {
-    expect(search((commands) => exactlyOnceViolation(commands, { maxSessions }))).toBeNull();
+  it.each([1, 2, 3])("holds with at most %i sessions", async (maxSessions) => {
+    expect(await search((commands) => exactlyOnceViolation(commands, { maxSessions }))).toBeNull();
   });
 
   it("depends on the commands alone", () => {
@@ -65,15 +66,15 @@ describe("exactly-once", () => {
 
   it.each(sessions)("breaks where $about", async (bug) => {
     const { withSessions: wrap } = await kernelWith(bug);
-    const shortest = search((commands) => exactlyOnceViolation(commands, { wrap }));
+    const shortest = await search((commands) => exactlyOnceViolation(commands, { wrap }));
     expect(shortest).not.toBeNull();
     expect(exactlyOnceViolation(shortest ?? [], { wrap })).toMatch(/^command \d|^the snapshot/);
   });
 
   it.each(misbehaviours)("is not all: $about", async (bug) => {
     const { withSessions: wrap } = await kernelWith(bug);
-    expect(search((commands) => exactlyOnceViolation(commands, { wrap }))).toBeNull();
-    expect(search((it) => (agreesWithOracle(it, 2, wrap) ? null : "differs"))).not.toBeNull();
+    expect(await search((commands) => exactlyOnceViolation(commands, { wrap }))).toBeNull();
+    expect(await search((it) => (agreesWithOracle(it, 2, wrap) ? null : "differs"))).not.toBeNull();
   });
 });
 

@@ -3,14 +3,14 @@ import { expect, it, vi } from "vitest";
 import { base64Length, fromBase64, toBase64 } from "../../state-machine/base64.ts";
 import { type BytesMachine, bytesMachine, typedMachine } from "../../state-machine/index.ts";
 
-it("base64 agrees with that of Node, and gives the bytes back", () => {
+it("base64 agrees with that of Node, and gives the bytes back", async () => {
   const agrees = (bytes: Uint8Array): void => {
     const text = toBase64(bytes);
     expect(text).toBe(Buffer.from(bytes).toString("base64"));
     expect(text).toHaveLength(base64Length(bytes.length));
     expect(Buffer.compare(fromBase64(text) as Uint8Array, bytes)).toBe(0);
   };
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), agrees), { seed: 1 });
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), agrees), { seed: 1 });
   for (const length of [3071, 3072, 3073, 300_001]) {
     agrees(Uint8Array.from({ length }, (_, at) => at * 7));
   }

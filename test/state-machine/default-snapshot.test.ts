@@ -83,7 +83,7 @@ describe("random states, for a member of 0.10.0", () => {
 
   it.each([false, true])(
     "come back equal, unless identity matters (immutable: %s)",
-    (isImmutable) => {
+    async (isImmutable) => {
       const snapshot = (state: unknown) =>
         inForm("copies", () => defaultSnapshot.call({ isImmutable }, state));
       const machine = { snapshot };
@@ -113,7 +113,7 @@ describe("random states, for a member of 0.10.0", () => {
         if (isPlain) expect(JSON.stringify(JSON.parse(text))).toBe(JSON.stringify(state));
         else expect(() => JSON.parse(text)).toThrow();
       });
-      fc.assert(property, { seed: SEED, numRuns: 2000 });
+      await fc.assert(property, { seed: SEED, numRuns: 2000 });
       for (const [name, count] of Object.entries(seen)) expect(count, name).toBeGreaterThan(5);
     },
   );

@@ -1,7 +1,7 @@
 /** `checkDeterminism` finds machines whose replicas would diverge, and says where. */
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { checkDeterminism, type StateMachine, withSessions } from "../../state-machine/index.ts";
 import { counter } from "./counter.ts";
@@ -470,8 +470,8 @@ describe("machines that pass", () => {
     expect(checkDeterminism<readonly string[], unknown>(machine, commands)).toBeNull();
   });
 
-  it("checkDeterminism accepts a machine with sessions, whatever the commands are", () => {
-    fc.assert(
+  it("checkDeterminism accepts a machine with sessions, whatever the commands are", async () => {
+    await fc.assert(
       fc.property(sessionCommands, fc.integer({ min: 1, max: 3 }), (drawn, maxSessions) => {
         expect(checkDeterminism(withSessions(counter, { maxSessions }), drawn)).toBeNull();
       }),

@@ -11,9 +11,9 @@ const machine = typedMachine({
 });
 const partsOf = (state: unknown) => [...snapshotParts(machine, state)];
 
-it("the parts are the text of JSON.stringify", () => {
+it("the parts are the text of JSON.stringify", async () => {
   const agrees = (text: string) => void expect(partsOf(JSON.parse(text)).join("")).toBe(text);
-  fc.assert(fc.property(fc.json(), agrees), { seed: 1 });
+  await fc.assert(fc.property(fc.json(), agrees), { seed: 1 });
   agrees('{"2":[],"__proto__":{"toJSON":1},"":"\\ud800"}');
 });
 

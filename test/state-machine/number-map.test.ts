@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type NumberMap, valueAt, withoutKey, withValue } from "../../state-machine/number-map.ts";
 import { deepFreeze } from "../kernel/build.ts";
@@ -21,8 +21,8 @@ function built(entries: Iterable<readonly [number, number]>): NumberMap<number> 
 }
 
 describe("a map of numbers", () => {
-  it("a NumberMap equals a Map, and equal maps are equal data", () => {
-    fc.assert(
+  it("a NumberMap equals a Map, and equal maps are equal data", async () => {
+    await fc.assert(
       fc.property(changes, (list) => {
         let map: NumberMap<number> = null;
         const oracle = new Map<number, number>();

@@ -1,5 +1,5 @@
 /** Responses that are more than plain JSON, and a machine that gives them. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const nested = (depth: number) =>
   Array.from({ length: depth }).reduce((inner: unknown) => [inner], null);

@@ -72,7 +72,7 @@ describe("the snapshot of a machine without its own", () => {
     apply: (state) => ({ state, response: null }),
   });
 
-  it("keeps undefined parts and the order of keys, and is still JSON", () => {
+  it("keeps undefined parts and the order of keys, and is still JSON", async () => {
     const key = fc.constantFrom("a", "b", "", "0", "7", "__proto__", "ä😀\ud800\n");
     const { object } = fc.letrec((tie) => ({
       object: fc.array(fc.tuple(key, tie("part")), { maxLength: 5 }).map(Object.fromEntries),
@@ -88,7 +88,7 @@ describe("the snapshot of a machine without its own", () => {
       expect(inspect(restore(text), { depth: null })).toBe(inspect(state, { depth: null }));
       expect(JSON.stringify(JSON.parse(text))).toBe(JSON.stringify(state));
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   it("is only JSON if nothing is undefined, also for an object of another realm", () => {

@@ -1,5 +1,5 @@
 /** Random session commands, with few clients and sequence numbers so that they collide. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { openSession, sessionCommand } from "../../state-machine/index.ts";
 
 /** Flat, so that it shrinks well. The text is drawn apart: a number may come with two. */

@@ -1,5 +1,5 @@
 /** Client sessions: a retried command takes effect once. Thesis §6.3. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { SessionResponse, Sessions } from "../../state-machine/index.ts";
 import {
@@ -39,10 +39,10 @@ function briefs(commands: readonly string[]): readonly string[] {
 }
 
 describe("the text of a command", () => {
-  it("any command of a session is read as it was written", () => {
+  it("any command of a session is read as it was written", async () => {
     const count = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER });
     const text = anyText();
-    fc.assert(
+    await fc.assert(
       fc.property(count, count, text, (client, sequence, command) => {
         const read = parseSessionCommand(sessionCommand(client, sequence, command));
         expect(read).toEqual({ kind: "command", client, sequence, command });
@@ -54,9 +54,9 @@ describe("the text of a command", () => {
     expect(parseSessionCommand(openSession)).toEqual({ kind: "open" });
   });
 
-  it("each command of a session has exactly one text", () => {
+  it("each command of a session has exactly one text", async () => {
     const near = fc.stringMatching(/^session [0-9+.e ]{0,6} [0-9]{0,3} .?$/);
-    fc.assert(
+    await fc.assert(
       fc.property(near, (text) => {
         const read = parseSessionCommand(text);
         if (read.kind !== "command") return;
@@ -172,8 +172,8 @@ it("the machine inside a session gets the index of each command", () => {
 describe("a snapshot in parts", () => {
   const halves = fc.string({ unit: fc.constantFrom("a", '"', "\n", "\ud83d", "\ude00", "é") });
 
-  it("the parts of a snapshot with sessions are its JSON text, wherever the machine cuts its own", () => {
-    fc.assert(
+  it("the parts of a snapshot with sessions are its JSON text, wherever the machine cuts its own", async () => {
+    await fc.assert(
       fc.property(fc.array(halves), sessionCommands, (texts, commands) => {
         const machine = withSessions(
           { ...counter, snapshot: () => texts.join(""), snapshotParts: () => texts },
@@ -212,9 +212,9 @@ function briefSessions(text: string): unknown {
 }
 
 describe("sessions agree with a list that is scanned", () => {
-  it("sessions equal a simple list in every response, from the start and from any snapshot", () => {
+  it("sessions equal a simple list in every response, from the start and from any snapshot", async () => {
     const reached = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(sessionCommands, fc.integer({ min: 1, max: 3 }), fc.nat(), (commands, max, n) => {
         const machine = withSessions(counter, { maxSessions: max });
         const expected = sessionOracle(commands, max);

@@ -1,5 +1,5 @@
 /** The checker against the definitions of the temporal operators, on random graphs and formulas. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { explore } from "../../tla-checker/index.ts";
 import { inlineModel } from "./inline-model.ts";
@@ -46,7 +46,7 @@ async function compare(problem: Problem): Promise<string> {
 /** Every kind of outcome must occur. A failure prints its seed. */
 export async function expectAgreement(numRuns: number, seed: number): Promise<void> {
   const outcomes = new Set();
-  const property = fc.asyncProperty(problems, async (problem) => {
+  const property = fc.property(problems, async (problem) => {
     outcomes.add(await compare(problem));
   });
   await fc.assert(property, { numRuns, seed });

@@ -2,7 +2,7 @@
  * The prover and the evaluator read the same formulas by different code. Here both read random ones
  * in random states: the prover must prove exactly what the evaluator says.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { loadModel } from "../../tla-checker/exploration/model.ts";
 import { obligationsOf } from "../../tla-checker/proof/conditions.ts";
@@ -163,7 +163,7 @@ describe("the prover and the evaluator", () => {
   it("agree on random formulas in random states", async () => {
     let compared = 0;
     await fc.assert(
-      fc.asyncProperty(state, fc.array(formula, { minLength: 8, maxLength: 8 }), async (s, all) => {
+      fc.property(state, fc.array(formula, { minLength: 8, maxLength: 8 }), async (s, all) => {
         const { wrong, count } = await disagreements(s, all);
         compared += count;
         expect(wrong).toEqual([]);

@@ -2,7 +2,7 @@
  * Random graphs with random temporal formulas, as TLA+ text and as functions on lassos. The
  * functions are the definitions of Specifying Systems §8, and share no code with the checker.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const STATES = 4;
 const ACTIONS = 3;

@@ -1,5 +1,5 @@
 /** Backjumping and memoisation skip evaluations, and change no result. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { explore } from "../../tla-checker/index.ts";
 import { setPrintSink } from "../../tla-checker/standard/index.ts";
@@ -39,7 +39,7 @@ describe("a quantifier over several names", () => {
       );
       expect(await verdictOf(`${q} a, b, c \\in 0..2 : ${body}`)).toBe(nested);
     };
-    await fc.assert(fc.asyncProperty(fc.constantFrom("\\A", "\\E"), joined(joined(atom)), agrees), {
+    await fc.assert(fc.property(fc.constantFrom("\\A", "\\E"), joined(joined(atom)), agrees), {
       seed: SEED,
       numRuns: 300,
     });

@@ -1,5 +1,5 @@
 /** Laws of the values of TLA+, on random values that are built in two different ways. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fingerprinting, orbitFingerprinting } from "../../tla-checker/exploration/fingerprint.ts";
 import {
@@ -157,8 +157,8 @@ function canonical(plain: Plain): string {
 const hash = (value: Value): string => `${hashLow(value)} ${hashHigh(value)}`;
 
 describe("laws", () => {
-  test("a value does not depend on how it is built", () => {
-    fc.assert(
+  test("a value does not depend on how it is built", async () => {
+    await fc.assert(
       fc.property(one, (plain) => {
         const straight = build(plain);
         const detour = rebuild(plain);
@@ -171,8 +171,8 @@ describe("laws", () => {
     );
   });
 
-  test("equality, order and hash tell the same values apart, and the order is total", () => {
-    fc.assert(
+  test("equality, order and hash tell the same values apart, and the order is total", async () => {
+    await fc.assert(
       fc.property(three, (plains) => {
         const [a, b, c] = plains.map(build) as [Value, Value, Value];
         const same = canonical(plains[0]) === canonical(plains[1]);
@@ -186,7 +186,7 @@ describe("laws", () => {
     );
   });
 
-  test("a permutation acts: identity and composition", () => {
+  test("a permutation acts: identity and composition", async () => {
     const [r1, r2, r3] = models as [ModelValue, ModelValue, ModelValue];
     const turn = new Map([
       [r1, r2],
@@ -201,7 +201,7 @@ describe("laws", () => {
       [r2, r3],
       [r3, r2],
     ]);
-    fc.assert(
+    await fc.assert(
       fc.property(one, (plain) => {
         const value = rebuild(plain);
         expect(equal(permute(value, new Map()), value)).toBe(true);
@@ -221,7 +221,7 @@ describe("laws", () => {
     );
   });
 
-  test("the fingerprint of an orbit is the same whether or not its images are built", () => {
+  test("the fingerprint of an orbit is the same whether or not its images are built", async () => {
     const [r1, r2, r3] = models as [ModelValue, ModelValue, ModelValue];
     const swaps = [r2, r3].map(
       (other) =>
@@ -232,7 +232,7 @@ describe("laws", () => {
     );
     const built = fingerprinting((state) => state, swaps);
     const computed = orbitFingerprinting(swaps);
-    fc.assert(
+    await fc.assert(
       fc.property(three, (plains) => {
         expect(computed(plains.map(rebuild))).toEqual(built(plains.map(build)));
       }),
@@ -240,14 +240,14 @@ describe("laws", () => {
     );
   });
 
-  test("set operators agree with their definitions", () => {
+  test("set operators agree with their definitions", async () => {
     const small = fc.array(fc.integer({ min: 0, max: 40 }), { maxLength: 40 });
     const sets = fc.oneof(
       small.map((items) => finiteSet(items)),
       fc.tuple(fc.nat(30), fc.nat(30)).map(([low, high]) => interval(low, high)),
     );
     const numbers = (set: SetValue) => set.elements() as readonly number[];
-    fc.assert(
+    await fc.assert(
       fc.property(sets, sets, fc.boolean(), (a, b, hashFirst) => {
         if (hashFirst) hash(a);
         const left = numbers(a);

@@ -2,7 +2,7 @@
  * Texts of any code points but surrogates. fast-check's unit "binary" draws the same, but first
  * builds a table of all of them, for more than a second in every process.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const [SURROGATES, GAP] = [0xd800, 0x800];
 

@@ -1,6 +1,6 @@
 /** The proof knows only integers, lists without holes, and records with all their fields. */
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as kernel from "quorate/kernel";
 import * as machines from "quorate/state-machine";
 import { describe, expect, it } from "vitest";
@@ -71,11 +71,11 @@ describe("every function of the kernel", () => {
     expect(harmful(withGap)).toEqual([]);
   });
 
-  it("refuses a number that is no safe integer at any place, or changes nothing", () => {
+  it("refuses a number that is no safe integer at any place, or changes nothing", async () => {
     const property = fc.property(numberChanges, (change) => {
       expect(harmful((args) => withNumber(args, change))).toEqual([]);
     });
-    fc.assert(property, { examples: EDGES.map((it) => [it]), numRuns: EDGES.length + 12 });
+    await fc.assert(property, { examples: EDGES.map((it) => [it]), numRuns: EDGES.length + 12 });
   });
 
   it("takes -0 for 0 at any place", () => {

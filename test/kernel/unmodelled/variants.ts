@@ -1,5 +1,5 @@
 /** Values that TypeScript allows and the prover does not model, at each place of some plain data. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** A value that differs from a valid one at one place. */
 export interface Variant<T> {

@@ -1,5 +1,5 @@
 /** Episodes take only steps that the bounds allow, and finish rounds that other runs seldom do. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
@@ -11,9 +11,9 @@ import { RandomCheck } from "../../../model-checker/protocol-check/random-check.
 import { randomProtocol } from "../protocol-check/random-protocol.ts";
 
 // walker.test.ts compares the steps that the walker offers with those of the reference model.
-it("each step of an episode is one that the walker offers in its state", () => {
+it("each step of an episode is one that the walker offers in its state", async () => {
   const kinds = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(randomProtocol, fc.integer(), ({ protocol, bounds }, seed) => {
       const task = planOf(protocol, bounds, { symmetry: false, isSafetyOnly: true });
       const [walker, random] = [new Walker(task, bounds), randomNumbers(seed)];

@@ -1,5 +1,5 @@
 /** The walker of random runs offers the steps of the reference model, and goes on from rare states. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
@@ -10,9 +10,9 @@ import { referenceModel } from "../../../model-checker/protocol/reference-model.
 import { checkRandomly } from "../../../model-checker/protocol-check/random-check.ts";
 import { randomProtocol } from "../protocol-check/random-protocol.ts";
 
-it("each state of a run has the successors that the reference model gives it", () => {
+it("each state of a run has the successors that the reference model gives it", async () => {
   let compared = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(randomProtocol, fc.integer(), ({ protocol, bounds }, seed) => {
       // Without `isSafetyOnly`, losses and idle deliveries are steps, as in the reference model.
       const task = planOf(protocol, bounds, { symmetry: false });

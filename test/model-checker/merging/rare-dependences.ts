@@ -3,7 +3,7 @@
  * on the names of the "interchangeable" voters, or on both.
  */
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
 import { checkProtocol, checkProtocolUnbounded, toAll } from "../../../model-checker/index.ts";
@@ -126,7 +126,7 @@ function protocolOf({ voters, collection, sight, place, salt, rarity, isHarmful 
 export async function agreesWithPlainSearch(numRuns: number) {
   const seen = { violated: 0, merged: 0, "Each order": 0, "Symmetry is off": 0 };
   await fc.assert(
-    fc.asyncProperty(recipe, async (it) => {
+    fc.property(recipe, async (it) => {
       const { symmetry, reduce } = it;
       const network = it.place === "sends" ? "fifo" : it.network;
       const bounds = { network, crashes: it.place === "restart" ? 1 : 0 };

@@ -3,7 +3,7 @@
  * drawn at random, with every combination of switches.
  */
 import { tmpdir } from "node:os";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Protocol } from "../../../model-checker/protocol/protocol.ts";
 import { referenceModel, THROWN } from "../../../model-checker/protocol/reference-model.ts";
@@ -24,7 +24,7 @@ const switches = fc.record({
 test("every combination of switches agrees with the oracle", async () => {
   const seen = { exhausted: 0, limit: 0, violated: 0 };
   await fc.assert(
-    fc.asyncProperty(randomProtocol, switches, async ({ protocol, bounds }, options) => {
+    fc.property(randomProtocol, switches, async ({ protocol, bounds }, options) => {
       const oracle = explore(referenceModel(protocol, bounds, options.symmetry), MAX_STATES);
       seen[oracle.verdict] += 1;
       if (oracle.verdict === "limit") return;
@@ -59,14 +59,14 @@ test("where messages pile up, every violation on a bounded network is still foun
     seen.violated += 1;
     expect(verdict).not.toBe("exhausted");
   };
-  await fc.assert(fc.asyncProperty(alone, agrees), { numRuns: 150 });
+  await fc.assert(fc.property(alone, agrees), { numRuns: 150 });
   expect(Math.min(seen.covered, seen.violated)).toBeGreaterThan(0);
 });
 
 test("several threads find the same as one, in the same order", async () => {
   const verdicts = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       randomProtocol,
       fc.record({ symmetry: fc.boolean(), reduce: fc.constantFrom(false, "at once" as const) }),
       fc.integer({ min: 2, max: 3 }),

@@ -1,5 +1,5 @@
 /** Liveness of random protocols: the engine against the reference model. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
 import { withOptionalDuplicates } from "../../../model-checker/protocol/fair-network.ts";
@@ -17,7 +17,7 @@ const MAX_STATES = 1500;
 test("`eventually` is decided as in the reference model", async () => {
   const seen = { lasso: 0, fine: 0 };
   await fc.assert(
-    fc.asyncProperty(randomProtocol, fc.nat(2), async ({ protocol, bounds }, mode) => {
+    fc.property(randomProtocol, fc.nat(2), async ({ protocol, bounds }, mode) => {
       const rule = { over: "process", holds: (it: { mode: number }) => it.mode === mode } as const;
       const asked = { ...protocol, always: { rule }, sometimes: {} } as unknown as AnyProtocol;
       const model = referenceModel(...withOptionalDuplicates(asked, bounds), false, true);

@@ -97,7 +97,7 @@ test("a violation stays one when any fault is added", async () => {
   const properties = fc.constantFrom<Partial<Drawn>>(...goals, ...goals, ...invariants);
   let violations = 0;
   await fc.assert(
-    fc.asyncProperty(protocols, properties, boundsOf, async (drawn, property, bounds) => {
+    fc.property(protocols, properties, boundsOf, async (drawn, property, bounds) => {
       const protocol = { ...drawn, ...property, ...SILENT };
       if (!(await isViolated(protocol, bounds))) return;
       violations++;
@@ -121,7 +121,7 @@ test("a violation stays one when any fault is added", async () => {
 test("`eventually` is decided as the manual says", async () => {
   const seen = { true: 0, false: 0 };
   await fc.assert(
-    fc.asyncProperty(protocols, boundsOf, fc.boolean(), async (drawn, bounds, lies) => {
+    fc.property(protocols, boundsOf, fc.boolean(), async (drawn, bounds, lies) => {
       const eventually = { rule: rulesOf(true)[0]! };
       const protocol = { ...drawn, ...(lies ? lying(bounds) : SILENT), eventually };
       const expected = missesGoal(protocol, bounds, ({ b }) => b === 2);

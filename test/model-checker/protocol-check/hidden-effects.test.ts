@@ -3,11 +3,11 @@ import { randomBytes } from "node:crypto";
 import { appendFile, stat } from "node:fs";
 import { devNull } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import * as fc from "fast-check";
 import { protocolProperty } from "quorate/testing";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { checkProtocol, type Protocol } from "../../../model-checker/index.ts";
 import { checkRandomly } from "../../../model-checker/protocol-check/random-check.ts";
+import { runDetailsOf } from "../../tools/run-details.ts";
 
 interface Billing {
   orders: number;
@@ -73,7 +73,7 @@ describe.each<[string, (it: Protocol<Billing, never>) => Promise<unknown>]>([
   ],
   [
     "the property",
-    async (it) => (await fc.check(protocolProperty(it, {}), { numRuns: 9 })).errorInstance,
+    async (it) => (await runDetailsOf(protocolProperty(it, {}), { numRuns: 9 })).errorInstance,
   ],
 ])("%s", (_, failureOf) => {
   it.each(Object.entries(HARMLESS))("takes a step that %s", async (_name, work) => {

@@ -1,5 +1,5 @@
 /** Assertions, saved traces, random runs and linearizability, as a user's tests call them. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Mistakes, outbox, bounds as two } from "../../../examples/protocols/outbox.ts";
 import { type Data, type RegisterInput, register } from "../../../linearizability/index.ts";
@@ -12,6 +12,7 @@ import {
   withLinearizability,
 } from "../../../model-checker/index.ts";
 import { protocolProperty } from "../../../model-checker/raft/random/testing/index.ts";
+import { runDetailsOf } from "../../tools/run-details.ts";
 
 const bounds = { ...two, inputs: { place: 1 } };
 const traceOf = (mistakes: Mistakes): Promise<string> =>
@@ -41,7 +42,7 @@ test("a property over steps sees a delivery that changes nothing", async () => {
     always: { changes: { over: "step", holds: ({ before, next }) => before !== next } },
   };
   expect((await checkProtocol(protocol)).violation?.steps).toHaveLength(1);
-  expect(() => fc.assert(protocolProperty(protocol))).toThrow("Property failed");
+  await expect(fc.assert(protocolProperty(protocol))).rejects.toThrow("Property failed");
 });
 
 describe("a saved trace", () => {
@@ -62,17 +63,19 @@ describe("a saved trace", () => {
 });
 
 describe("random runs", () => {
-  test("shrink a failure, which fast-check's seed and path repeat", () => {
+  test("shrink a failure, which fast-check's seed and path repeat", async () => {
     const property = () => protocolProperty(outbox({ forgetsIds: true }), two);
-    const { errorInstance, seed, counterexamplePath } = fc.check(property(), { numRuns: 5000 });
+    const { errorInstance, seed, counterexamplePath } = await runDetailsOf(property(), {
+      numRuns: 5000,
+    });
     expect(String(errorInstance)).toMatch(/no order is charged twice, by [78] steps/);
-    const again = fc.check(property(), { seed, path: counterexamplePath ?? "" });
+    const again = await runDetailsOf(property(), { seed, path: counterexamplePath ?? "" });
     expect([again.numRuns, String(again.errorInstance)]).toEqual([1, String(errorInstance)]);
   });
 
-  test("name what they did not evaluate", () => {
+  test("name what they did not evaluate", async () => {
     const property = protocolProperty(outbox(), bounds, { steps: 20 });
-    fc.assert(property, { numRuns: 20 });
+    await fc.assert(property, { numRuns: 20 });
     expect(property.coverage()).toMatchObject({
       runs: 20,
       gaps: [],

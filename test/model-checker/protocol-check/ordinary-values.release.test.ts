@@ -1,5 +1,5 @@
 /** Random protocols with classes and Sets, against the reference search on a twin in plain data. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
 import {
@@ -86,7 +86,7 @@ const switches = fc.record({
 test("symmetry, reductions and random runs agree with the reference search", async () => {
   const seen = { exhausted: 0, limit: 0, violated: 0 };
   await fc.assert(
-    fc.asyncProperty(randomProtocol, switches, async ({ protocol, bounds }, options) => {
+    fc.property(randomProtocol, switches, async ({ protocol, bounds }, options) => {
       const oracle = explore(
         referenceModel(plainTwin(protocol), bounds, options.symmetry),
         MAX_STATES,

@@ -2,7 +2,7 @@
  * Random protocols with Sets and Maps, against the reference search, which keeps every order. Many
  * of them depend on an order in one rare way.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import type { AnyProtocol } from "../../../model-checker/engine/auxiliary-state.ts";
 import { checkProtocol, explore, referenceModel } from "../../../model-checker/index.ts";
@@ -93,7 +93,7 @@ function protocolOf({ onInput, onMessage, sight, unlucky, seenBy, sends }: Recip
 export async function agreesWithReferenceSearch(numRuns: number) {
   const seen = { violated: 0, merged: 0, kept: 0 };
   await fc.assert(
-    fc.asyncProperty(recipe, async (it) => {
+    fc.property(recipe, async (it) => {
       const crashes = it.seenBy === "restart" ? 1 : 0;
       const bounds = { network: it.network, inputs: { put: it.budget }, crashes };
       const oracle = explore(referenceModel(protocolOf(it), bounds), MAX_STATES);

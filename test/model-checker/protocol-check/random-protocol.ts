@@ -1,5 +1,5 @@
 /** Small protocols whose steps, properties and bounds are drawn at random. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type {
   Property,
   Protocol,

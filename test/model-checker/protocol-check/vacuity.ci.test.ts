@@ -16,6 +16,7 @@ import {
   withLinearizability,
 } from "../../../model-checker/index.ts";
 import { protocolProperty } from "../../../model-checker/raft/random/testing/index.ts";
+import { runDetailsOf } from "../../tools/run-details.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: these programs are written as in JavaScript
 type Loose = any;
@@ -217,7 +218,7 @@ describe.each(Object.entries(SOUND))("%s", (_, protocol) => {
 
   test("passes the unbounded check and random runs", async () => {
     expect(await checkProtocolUnbounded(protocol)).toMatchObject({ strength: "verified" });
-    fc.assert(protocolProperty(protocol), { numRuns: 1, seed: 1 });
+    await fc.assert(protocolProperty(protocol), { numRuns: 1, seed: 1 });
   });
 });
 
@@ -257,19 +258,19 @@ describe("a field that the view drops", () => {
 });
 
 describe("protocolProperty", () => {
-  const runOnce = (protocol: AnyProtocol, bounds: ProtocolBounds = {}): string => {
-    const details = fc.check(protocolProperty(protocol, bounds), { numRuns: 1, seed: 1 });
+  const runOnce = async (protocol: AnyProtocol, bounds: ProtocolBounds = {}): Promise<string> => {
+    const details = await runDetailsOf(protocolProperty(protocol, bounds), { numRuns: 1, seed: 1 });
     return String(details.errorInstance);
   };
 
-  test("fails if no step has room, or a view drops a field", () => {
-    expect(runOnce(commit(), { messages: 0 })).toContain("a step cannot happen that sends 1");
-    expect(runOnce(commit(HIDDEN))).toContain("which the view always drops");
+  test("fails if no step has room, or a view drops a field", async () => {
+    expect(await runOnce(commit(), { messages: 0 })).toContain("a step cannot happen that sends 1");
+    expect(await runOnce(commit(HIDDEN))).toContain("which the view always drops");
   });
 
-  test("fails if no run reaches a witness", () => {
+  test("fails if no run reaches a witness", async () => {
     const sometimes = { done: { over: "process", holds: (it: Loose) => it.state === "done" } };
-    expect(runOnce(commit({ sometimes }))).toContain('the witness "done" is unreached');
+    expect(await runOnce(commit({ sometimes }))).toContain('the witness "done" is unreached');
   });
 });
 

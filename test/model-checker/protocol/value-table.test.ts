@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ValueTable } from "../../../model-checker/protocol/values/value-table.ts";
 import { encode } from "../../../model-checker/search/canonical.ts";
@@ -31,10 +31,10 @@ function exactText(value: unknown, met: unknown[] = []): string {
   return `${Array.isArray(value)}(${fields})`;
 }
 
-test("a variant keeps orders and sharing, and a normal form keeps only the data", () => {
+test("a variant keeps orders and sharing, and a normal form keeps only the data", async () => {
   const table = new ValueTable();
   const normalForms = new Map<string, number>();
-  fc.assert(
+  await fc.assert(
     fc.property(graphs, (value) => {
       const variant = table.variantOf(value);
       const normal = table.normalFormOf(variant);

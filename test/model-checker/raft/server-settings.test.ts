@@ -42,7 +42,7 @@ const unused = () => expect.unreachable();
 const store = { load: unused, append: unused, replace: unused };
 const portable = settingsOf({ id: "n1", cluster: "c", store, send: unused } as never).host.config;
 const shell = kernelConfig("n1", kernelDefaults);
-const steps = randomSteps();
+const steps = await randomSteps();
 
 describe.each([
   ["quorate/shell", shell],
@@ -82,8 +82,8 @@ describe.each([
     expect(found).toContain(switches);
   });
 
-  it("a tenth or more of the random schedules", () => {
-    const all = boundsOfSchedules();
+  it("a tenth or more of the random schedules", async () => {
+    const all = await boundsOfSchedules();
     expect(switchesIn(all).filter((it) => it === switches).length).toBeGreaterThan(all.length / 10);
   });
 
@@ -104,6 +104,6 @@ it("some instance of tla/Raft.tla sets each word of Requests", () => {
   expect(new Set(INSTANCES.flatMap(({ text }) => requestsIn(text)))).toEqual(new Set(all));
 });
 
-it("docs/evidence.md says which method covers which feature", () => {
-  expectPublished(featureTable(steps));
+it("docs/evidence.md says which method covers which feature", async () => {
+  expectPublished(await featureTable(steps));
 });

@@ -1,5 +1,5 @@
 /** Keys and digests are stored in checkpoints and traces, so every runtime must agree on them. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { digestOf, keyOf } from "../../../model-checker/search/canonical.ts";
 import { anyText } from "../../tools/any-text.ts";
@@ -15,7 +15,7 @@ test("keys and digests are the same without node:crypto, as in a browser", async
   const browser = await import(secondInstance);
   expect(builtin).toHaveBeenCalledWith("node:crypto");
   builtin.mockRestore();
-  fc.assert(
+  await fc.assert(
     fc.property(anyText({ maxLength: 300 }), (text) => {
       expect([browser.keyOf(text), browser.digestOf(text)]).toEqual([keyOf(text), digestOf(text)]);
     }),

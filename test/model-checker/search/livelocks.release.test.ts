@@ -1,5 +1,5 @@
 /** Livelocks: against a plain definition on random graphs, and in a cluster. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { bugNamed, scopeOf } from "../../../model-checker/raft/catalog/bugs/index.ts";
 import { kernelWith } from "../../../model-checker/raft/catalog/bugs/load.ts";
@@ -77,8 +77,8 @@ function hasLivelock(graph: Graph, isRecurrent: boolean): boolean {
 }
 
 describe("a search for livelocks", () => {
-  it("finds one exactly where there is one, by trying every set of states", () => {
-    fc.assert(
+  it("finds one exactly where there is one, by trying every set of states", async () => {
+    await fc.assert(
       fc.property(graphs, fc.boolean(), (graph, isRecurrent) => {
         const found = search(graph, isRecurrent).from(0);
         expect(found !== null).toBe(hasLivelock(graph, isRecurrent));
@@ -87,8 +87,8 @@ describe("a search for livelocks", () => {
     );
   });
 
-  it("returns a lasso that is a run, misses the goal, and is fair", () => {
-    fc.assert(
+  it("returns a lasso that is a run, misses the goal, and is fair", async () => {
+    await fc.assert(
       fc.property(graphs, (graph) => {
         const livelock = search(graph).from(0);
         fc.pre(livelock !== null);

@@ -1,7 +1,7 @@
 /** The spill store of `quorate check --spill`. */
 import { readdirSync } from "node:fs";
 import { dirname } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import {
   type Block,
@@ -19,9 +19,9 @@ function storeOnDisk(): SpillStore {
   return store;
 }
 
-test("a spill store gives every block back from the disk, in any order", () => {
+test("a spill store gives every block back from the disk, in any order", async () => {
   const store = storeOnDisk();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(fc.int32Array(), fc.nat()), { size: "medium" }), (acts) => {
       const kept: (readonly [SpilledBlock, Block])[] = [];
       for (const act of acts) {

@@ -1,6 +1,6 @@
 /** The engine's data structures, each against a simple reference. */
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Int32List } from "../../../lib/tables/growable.ts";
 import { PairTable } from "../../../lib/tables/pair-table.ts";
@@ -44,8 +44,8 @@ describe("growing arrays keep what was pushed", () => {
 /** A breadth-first tree: for each parent in turn, the ordinals of the actions that found states. */
 const family = fc.array(fc.uniqueArray(fc.nat(), { maxLength: 4 }), { maxLength: 40, size: "max" });
 
-test("Trail finds the path that a plain tree has", () => {
-  fc.assert(
+test("Trail finds the path that a plain tree has", async () => {
+  await fc.assert(
     fc.property(family, (families) => {
       const trail = new Trail(new SpillStore());
       const paths: (readonly number[])[] = [[]];
@@ -69,9 +69,9 @@ test("Trail finds the path that a plain tree has", () => {
 });
 
 describe("PairTable is a map of pairs", () => {
-  test("small tables", () => {
+  test("small tables", async () => {
     const pair = fc.tuple(fc.nat(12), fc.nat(12), fc.integer());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pair), (pairs) => {
         const table = new PairTable();
         const map = new Map<string, number>();
@@ -99,9 +99,9 @@ describe("PairTable is a map of pairs", () => {
 });
 
 describe("VisitedSet is a set of keys", () => {
-  test("small lanes, the zero key among them", () => {
+  test("small lanes, the zero key among them", async () => {
     const lane = fc.constantFrom(0, 0, 1, -1, 2, 0x7fffffff, -0x80000000, 1 << 16);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(lane, lane), { size: "+1" }), (keys) => {
         const visited = new VisitedSet();
         const plain = new Set<string>();
@@ -197,8 +197,8 @@ function withKeysReversed(value: unknown): unknown {
 }
 
 describe("encode is one text for equal data, and different texts for different data", () => {
-  test("equal text if and only if deeply equal", () => {
-    fc.assert(
+  test("equal text if and only if deeply equal", async () => {
+    await fc.assert(
       fc.property(plainData, plainData, (a, b) => {
         expect(encode(a) === encode(b)).toBe(isDeepStrictEqual(a, b));
       }),
@@ -206,12 +206,12 @@ describe("encode is one text for equal data, and different texts for different d
     );
   });
 
-  test("the order of keys is not seen", () => {
-    fc.assert(fc.property(plainData, (a) => encode(withKeysReversed(a)) === encode(a)));
+  test("the order of keys is not seen", async () => {
+    await fc.assert(fc.property(plainData, (a) => encode(withKeysReversed(a)) === encode(a)));
   });
 
-  test("it can be read back", () => {
-    fc.assert(fc.property(plainData, (a) => isDeepStrictEqual(JSON.parse(encode(a)), a)));
+  test("it can be read back", async () => {
+    await fc.assert(fc.property(plainData, (a) => isDeepStrictEqual(JSON.parse(encode(a)), a)));
   });
 
   test("keys are the first 64 bits of SHA-256", () => {
@@ -276,8 +276,8 @@ describe.each(Object.entries(clusters))("renaming servers: %s", (_, bounds) => {
     }
   });
 
-  test("renaming is a group action", () => {
-    fc.assert(
+  test("renaming is a group action", async () => {
+    await fc.assert(
       fc.property(picks, renaming, renaming, (run, a, b) => {
         const composed = a.to.map((i) => b.to[i]).join();
         const both = group.find(({ to }) => to.join() === composed) as Permutation;
@@ -295,8 +295,8 @@ describe.each(Object.entries(clusters))("renaming servers: %s", (_, bounds) => {
     );
   });
 
-  test("a step and a permutation commute", () => {
-    fc.assert(
+  test("a step and a permutation commute", async () => {
+    await fc.assert(
       fc.property(picks, renaming, (run, it) => {
         for (const [world, action] of runOf(bounds, run)) {
           const stepped = perform(world, action);

@@ -1,5 +1,5 @@
 /** The unbounded search and the verifier against the reference search, on random protocols. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import {
   checkProtocolUnbounded,
@@ -36,7 +36,7 @@ const TRUE = { true: { over: "process", holds: () => true } } as const;
 export async function compareWithOracle(numRuns: number, oracleStates: number) {
   const seen = { exhausted: 0, limit: 0, violated: 0 };
   await fc.assert(
-    fc.asyncProperty(randomProtocol, switches, async (drawn, { symmetry, hints, hasRule }) => {
+    fc.property(randomProtocol, switches, async (drawn, { symmetry, hints, hasRule }) => {
       const { bounds } = drawn;
       const protocol = hasRule ? drawn.protocol : { ...drawn.protocol, always: TRUE };
       const oracle = exploreUnbounded(protocol, bounds, oracleStates);

@@ -3,7 +3,7 @@ import { once as happens } from "node:events";
 import { connect } from "node:net";
 import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { tokenHash } from "../../../service/api/auth.ts";
 import { openApi } from "../../../service/api/document.ts";
@@ -332,7 +332,7 @@ describe("a server of its own", () => {
       fc.record({ value: fc.jsonValue(), expected: fc.jsonValue() }),
     );
     await fc.assert(
-      fc.asyncProperty(junk, async (body) => {
+      fc.property(junk, async (body) => {
         const text = typeof body === "string" ? body : JSON.stringify(body);
         const { status } = await ask(own, `PUT ${KEY}`, "/v1/kv/junk", text);
         expect([200, 400, 409]).toContain(status);

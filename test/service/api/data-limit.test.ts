@@ -1,6 +1,6 @@
 /** Which writes the limit on the data admits, while others are under way. */
 import * as Effect from "effect/Effect";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { DataLimit } from "../../../service/api/data-limit.ts";
 import { serviceMachine } from "../../../service/machine.ts";
@@ -74,7 +74,7 @@ function largest(pairs: readonly { key: string; value?: string }[]) {
   return [...sizes.values()].reduce((sum, it) => sum + it, 0);
 }
 
-it("a write is refused exactly if the data could exceed the limit with it", () => {
+it("a write is refused exactly if the data could exceed the limit with it", async () => {
   const steps = fc.array(fc.oneof(write, write, fc.nat(3)), { maxLength: 40, size: "max" });
   const property = fc.property(fc.integer({ min: 100, max: 900 }), steps, (maxBytes, all) => {
     const { limit, log, accepts, applyNext, state } = leaderWith(maxBytes);
@@ -91,5 +91,5 @@ it("a write is refused exactly if the data could exceed the limit with it", () =
     const restored = machine.restore(machine.snapshot(state()));
     expect(limit.usageIn(restored)).toEqual(limit.usageIn(state()));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -1,6 +1,6 @@
 /** The metrics are what a scraper can read, and say what happened. */
 import * as Effect from "effect/Effect";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HttpMetrics, serviceMetrics } from "../../../service/api/metrics.ts";
 import type { Counters, DiskUsage, Status } from "../../../shell/index.ts";
@@ -96,7 +96,7 @@ describe("metrics", () => {
     expect(values("quorate_storage_write_duration_seconds_sum")[0]?.[1]).toBeCloseTo(60.30015);
   });
 
-  it("have a duration in every bucket from its own on", () => {
+  it("have a duration in every bucket from its own on", async () => {
     const seconds = fc.array(fc.double({ min: 0, max: 20, noNaN: true }), { maxLength: 50 });
     const property = fc.property(seconds, (all) => {
       const durations = new Durations();
@@ -107,7 +107,7 @@ describe("metrics", () => {
         expect(below).toBe(all.filter((it) => it <= bound).length);
       }
     });
-    fc.assert(property, { seed: 20_261_201, numRuns: 200 });
+    await fc.assert(property, { seed: 20_261_201, numRuns: 200 });
   });
 
   it("are gauges if they can fall, and counters otherwise", () => {

@@ -1,12 +1,12 @@
 /** Token buckets against a count of what each interval allows. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { makeAuthorize, tokenHash } from "../../../service/api/auth.ts";
 import { makeRateLimit } from "../../../service/api/rate-limit.ts";
 
-it("allows no more than burst and rate in any interval, and no less in the long run", () => {
+it("allows no more than burst and rate in any interval, and no less in the long run", async () => {
   const gaps = fc.array(fc.integer({ min: 0, max: 400 }), { minLength: 1, maxLength: 80 });
-  fc.assert(
+  await fc.assert(
     fc.property(gaps, fc.integer({ min: 1, max: 20 }), fc.nat(9), (times, perSecond, more) => {
       const burst = more + 1;
       const take = makeRateLimit({ perSecond, burst });

@@ -4,13 +4,14 @@ import type { AddressInfo } from "node:net";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as TestClock from "effect/testing/TestClock";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
 import { type ClientOptions, clientOver } from "../../../service/client/client.ts";
 import { Endpoints } from "../../../service/client/endpoints.ts";
 import { makePromiseClient, type PromiseClient } from "../../../service/client/index.ts";
 import type { Attempt } from "../../../service/client/outcome.ts";
 import { makeSend, type Outgoing, type Send } from "../../../service/client/send.ts";
+import { runDetailsOf } from "../../tools/run-details.ts";
 import { hostOwn } from "../api/host.ts";
 
 const A = "http://a:1";
@@ -236,8 +237,8 @@ describe("outcomes", () => {
   const mixUp = async (lie: (attempt: Attempt) => Attempt) => {
     const step = fc.constantFrom("effect", "lost", "effect-lost", "unsent", "not-leader", "bad");
     const steps = fc.array(step, { maxLength: 6 });
-    return fc.check(
-      fc.asyncProperty(steps, fc.boolean(), async (kinds, sessions) => {
+    return await runDetailsOf(
+      fc.property(steps, fc.boolean(), async (kinds, sessions) => {
         let effects = 0;
         const seen = new Set<string | undefined>();
         const script: Script = (it, at) => {
@@ -264,7 +265,10 @@ describe("outcomes", () => {
 
   it("never mixes them up, whatever servers do", async () => {
     const details = await mixUp((attempt) => attempt);
-    expect(details.failed, fc.defaultReportMessage(details)).toBe(false);
+    expect(
+      details.failed,
+      `${fc.stringify(details.counterexample)}: ${details.errorInstance}`,
+    ).toBe(false);
     expect([...ends].sort()).toEqual(["Failed", "Unknown", "success"]);
   });
 

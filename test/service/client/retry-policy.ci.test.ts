@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as Random from "effect/Random";
 import * as TestClock from "effect/testing/TestClock";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { inBatches } from "../../../service/client/batches.ts";
 import { type Client, type ClientOptions, clientOver } from "../../../service/client/client.ts";
@@ -114,9 +114,9 @@ const scenarios = fc.record({
   batches: fc.boolean(),
 });
 
-it("while a server is ready and commits in time, each call succeeds, and few have a copy", () =>
-  fc.assert(
-    fc.asyncProperty(scenarios, async ({ before, after, commit, kind, count, ...options }) => {
+it("while a server is ready and commits in time, each call succeeds, and few have a copy", async () =>
+  await fc.assert(
+    fc.property(scenarios, async ({ before, after, commit, kind, count, ...options }) => {
       const cluster = new Cluster([...before, "ready", ...after], () => commit);
       await inVirtualTime(
         Clock.clockWith((clock) => together(CALLS[kind](cluster.client(options, clock)), count)),
@@ -144,9 +144,9 @@ const losses = fc.record({
   answer: fc.integer({ min: 0, max: 9 }),
 });
 
-it("after a time in which all requests are lost, each call succeeds with one more copy", () =>
-  fc.assert(
-    fc.asyncProperty(losses, async ({ size, kind, count, attemptTimeout, ...tenths }) => {
+it("after a time in which all requests are lost, each call succeeds with one more copy", async () =>
+  await fc.assert(
+    fc.property(losses, async ({ size, kind, count, attemptTimeout, ...tenths }) => {
       const silence = (tenths.silence * attemptTimeout) / 10;
       const answer = (tenths.answer * attemptTimeout) / 10;
       const commit = (_: number, now: number) => (now < silence ? Infinity : answer);
@@ -164,14 +164,14 @@ it("after a time in which all requests are lost, each call succeeds with one mor
 const uncopied = fc.constantFrom(...(["put", "remove", "transfer", "snapshot", "backup"] as const));
 const unreachable = fc.array(fc.constantFrom<Condition>("down", "frozen"), { maxLength: 2 });
 
-it("a server without a quorum makes a snapshot promptly, and once", () => {
+it("a server without a quorum makes a snapshot promptly, and once", async () => {
   const others = fc.array(fc.constantFrom<Condition>("down", "frozen", "dead behind a proxy"), {
     maxLength: 2,
   });
   // `/ready` waits a second for a leader that the server still believes in.
   const probeTimes = fc.constantFrom(5, 1000);
-  return fc.assert(
-    fc.asyncProperty(others, others, probeTimes, async (before, after, ms) => {
+  await fc.assert(
+    fc.property(others, others, probeTimes, async (before, after, ms) => {
       const cluster = new Cluster([...before, "ready", ...after], () => 50);
       cluster.probe = { attempt: refusal("not-ready"), ms };
       expect(await timeOf(cluster.client().snapshot())).toBeLessThan(ms + 1200);
@@ -181,18 +181,23 @@ it("a server without a quorum makes a snapshot promptly, and once", () => {
   );
 });
 
-it("the probe of distant servers leaves a call three quarters of its deadline", () => {
+it("the probe of distant servers leaves a call three quarters of its deadline", async () => {
   const deadlines = fc.constantFrom(400, 1000, DEADLINE);
   const percents = fc.integer({ min: 1, max: 74 });
-  return fc.assert(
-    fc.asyncProperty(uncopied, deadlines, percents, unreachable, async (...drawn) => {
-      const [kind, deadline, percent, others] = drawn;
-      const ms = (deadline * percent) / 100;
-      const cluster = new Cluster(["ready", "ready", ...others], () => ms);
-      cluster.probe = { attempt: ok({}), ms };
-      await inVirtualTime(CALLS[kind](cluster.client({ sessions: false, deadline })));
-      expect(cluster.load).toBe(1);
-    }),
+  await fc.assert(
+    fc.property(
+      uncopied,
+      deadlines,
+      percents,
+      unreachable,
+      async (kind, deadline, percent, others) => {
+        const ms = (deadline * percent) / 100;
+        const cluster = new Cluster(["ready", "ready", ...others], () => ms);
+        cluster.probe = { attempt: ok({}), ms };
+        await inVirtualTime(CALLS[kind](cluster.client({ sessions: false, deadline })));
+        expect(cluster.load).toBe(1);
+      },
+    ),
     RUNS,
   );
 });
@@ -208,10 +213,10 @@ it("leaves a frozen leader after one call if the others are too distant to probe
   expect(cluster.load).toBe(2);
 });
 
-it("a server that works although its probe fails gets the call promptly, and once", () => {
+it("a server that works although its probe fails gets the call promptly, and once", async () => {
   const probes = fc.constantFrom(badGateway, reset, refusal("not-ready"));
-  return fc.assert(
-    fc.asyncProperty(uncopied, probes, unreachable, async (kind, attempt, others) => {
+  await fc.assert(
+    fc.property(uncopied, probes, unreachable, async (kind, attempt, others) => {
       const cluster = new Cluster(["ready", "ready", ...others], () => 5);
       cluster.probe = { attempt, ms: 5 };
       expect(await timeOf(CALLS[kind](cluster.client({ sessions: false })))).toBeLessThan(300);

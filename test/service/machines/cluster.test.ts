@@ -1,5 +1,5 @@
 /** The cluster machine: sessions, bare commands and the address book. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { addressCommand, bareCommand, clusterMachine } from "../../../service/machines/cluster.ts";
 import { getKey, keyValueMachine } from "../../../service/machines/key-value.ts";
@@ -93,7 +93,7 @@ describe("the cluster machine", () => {
     expect(machine.apply(state, addressCommand("n5", n2), 9).response.kind).toBe("addressed");
   });
 
-  it("is deterministic, also from a snapshot on", () => {
+  it("is deterministic, also from a snapshot on", async () => {
     const command = fc.oneof(
       fc.constant(openSession),
       fc
@@ -107,7 +107,7 @@ describe("the cluster machine", () => {
         "address x",
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 25 }), (commands) => {
         expect(checkDeterminism(machine, commands)).toBeNull();
       }),

@@ -1,5 +1,5 @@
 /** The key-value machine against a plain map, and its snapshots. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { getKey, keyValueMachine, listKeys } from "../../../service/machines/key-value.ts";
 import type { KeyValueCommand } from "../../../service/machines/key-value-command.ts";
@@ -68,9 +68,9 @@ class Model {
 }
 
 describe("the key-value machine", () => {
-  it("does what a plain map does", () => {
+  it("does what a plain map does", async () => {
     const kinds = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 60 }), (commands) => {
         const model = new Model();
         let state = machine.initial;
@@ -99,8 +99,8 @@ describe("the key-value machine", () => {
     ]);
   });
 
-  it("is deterministic, also from a snapshot on, and leaves old states alone", () => {
-    fc.assert(
+  it("is deterministic, also from a snapshot on, and leaves old states alone", async () => {
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 25 }), (commands) => {
         const texts = commands.map((it) => JSON.stringify(it));
         expect(checkDeterminism(machine, texts)).toBeNull();
@@ -109,8 +109,8 @@ describe("the key-value machine", () => {
     );
   });
 
-  it("has the snapshot that JSON has, in parts of bounded size", () => {
-    fc.assert(
+  it("has the snapshot that JSON has, in parts of bounded size", async () => {
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 60 }), fc.nat(5000), (commands, length) => {
         const texts = commands.map((it) => JSON.stringify("value" in it ? padded(it, length) : it));
         const { state } = texts.reduce((at, text) => machine.apply(at.state, text, 1), {
@@ -139,8 +139,8 @@ describe("the key-value machine", () => {
     expect(checkDeterminism(machine, texts, { cuts: [0, 100, 499] })).toBeNull();
   });
 
-  it("lists what a filter and a sort would", () => {
-    fc.assert(
+  it("lists what a filter and a sort would", async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(fc.string({ unit: fc.constantFrom("a", "b", "c"), minLength: 1 })),
         fc.string({ unit: fc.constantFrom("a", "b"), maxLength: 2 }),

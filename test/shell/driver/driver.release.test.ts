@@ -1,6 +1,7 @@
 /** Real drivers under schedules that fast-check draws. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { runDetailsOf } from "../../tools/run-details.ts";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
 
 type Move = readonly [kind: number, index: number];
@@ -137,7 +138,7 @@ describe("drivers under schedules", () => {
     ["three servers", { servers: 3 }],
     ["three servers with leases", { servers: 3, kernel: { leaseReads: true } }],
     ["two servers and two that may join", { servers: 2, joining: 2 }],
-  ] as const)("%s answer as one register would, and recover", (_, options) => {
+  ] as const)("%s answer as one register would, and recover", async (_, options) => {
     const total = { success: 0, refused: 0, unknown: 0, installed: 0, compacted: 0 };
     let leased = 0;
     const property = propertyOf(options, ({ outcomes, leasedReads }) => {
@@ -145,35 +146,35 @@ describe("drivers under schedules", () => {
       for (const name of Object.keys(total) as (keyof typeof total)[])
         total[name] += outcomes[name];
     });
-    fc.assert(property, { numRuns: 300, seed: 7, endOnFailure: true });
+    await fc.assert(property, { numRuns: 300, seed: 7, endOnFailure: true });
     // All of it happened.
     for (const [name, count] of Object.entries(total)) expect(count, name).toBeGreaterThan(0);
     expect(leased > 0).toBe("kernel" in options);
   });
 
-  it("leases of leaders that are cut off end before another is elected", () => {
+  it("leases of leaders that are cut off end before another is elected", async () => {
     const kernel = { leaseReads: true };
     let leased = 0;
     const see = ({ leasedReads }: Cluster): void => {
       leased += leasedReads;
     };
     const property = propertyOf({ servers: 3, kernel }, see, CUT_OFF);
-    fc.assert(property, { numRuns: 300, seed: 7, endOnFailure: true });
+    await fc.assert(property, { numRuns: 300, seed: 7, endOnFailure: true });
     expect(leased).toBeGreaterThan(300);
   });
 
-  it("a lease that outlasts the election timeout is detected", () => {
+  it("a lease that outlasts the election timeout is detected", async () => {
     const kernel = { leaseReads: true };
     // What `validateTiming` refuses: followers vote again after 400 ms.
     const timing = { leaseDuration: 5000 };
     const property = propertyOf({ servers: 3, kernel, timing }, () => {}, CUT_OFF);
-    const found = fc.check(property, { numRuns: 300, seed: 7, endOnFailure: true });
+    const found = await runDetailsOf(property, { numRuns: 300, seed: 7, endOnFailure: true });
     expect(String(found.errorInstance)).toContain("expected 'violated'");
   });
 
-  it("a host that does not wait for its writes is detected", () => {
+  it("a host that does not wait for its writes is detected", async () => {
     const property = propertyOf({ servers: 3, impatient: true }, () => {});
-    const { errorInstance } = fc.check(property, { numRuns: 20, seed: 7 });
+    const { errorInstance } = await runDetailsOf(property, { numRuns: 20, seed: 7 });
     expect(String(errorInstance)).toContain("before its write is durable");
   });
 });

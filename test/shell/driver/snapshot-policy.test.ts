@@ -1,7 +1,8 @@
 /** Under any restarts and failures the log and the files stay bounded, and followers catch up. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { nextSnapshotAction, type SnapshotFacts } from "../../../shell/driver/snapshot-policy.ts";
+import { runDetailsOf } from "../../tools/run-details.ts";
 import { SEED } from "../../tools/seed.ts";
 import { type Fault, type Setting, World } from "./snapshot-world.ts";
 
@@ -84,8 +85,8 @@ function property(decide: typeof nextSnapshotAction) {
   });
 }
 
-it("the log and the files stay bounded, and a follower that outruns the writes catches up", () => {
-  fc.assert(property(nextSnapshotAction), { seed: SEED, numRuns: 300 });
+it("the log and the files stay bounded, and a follower that outruns the writes catches up", async () => {
+  await fc.assert(property(nextSnapshotAction), { seed: SEED, numRuns: 300 });
 });
 
 interface SeededBug {
@@ -140,10 +141,14 @@ const bugs: readonly SeededBug[] = [
   },
 ];
 
-it.each(bugs)("the property catches the seeded bug $name", ({ mistakes, violation }) => {
+it.each(bugs)("the property catches the seeded bug $name", async ({ mistakes, violation }) => {
   const seeded = property((policy, facts) =>
     nextSnapshotAction(policy, { ...facts, ...mistakes(facts) }),
   );
-  const { errorInstance } = fc.check(seeded, { seed: 1, numRuns: 1_000, endOnFailure: true });
+  const { errorInstance } = await runDetailsOf(seeded, {
+    seed: 1,
+    numRuns: 1_000,
+    endOnFailure: true,
+  });
   expect(errorInstance).toEqual(new Error(violation));
 });

@@ -7,7 +7,7 @@ const steps = fc.array(fc.constantFrom("apply", "apply", "install", "read"), { s
 const kinds = fc.constantFrom("immutable", "in-place");
 
 it("each command reaches a subscriber once: as an event, or in the state of a gap", async () => {
-  const property = fc.asyncProperty(steps, kinds, fc.nat(4), async (plan, kind, spare) => {
+  const property = fc.property(steps, kinds, fc.nat(4), async (plan, kind, spare) => {
     let at = { index: 0, state: [] as number[] };
     const all = new Subscriptions<number[], null>(at, kind);
     const subscription = all.open({ capacity: 1 + spare });

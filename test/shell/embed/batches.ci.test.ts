@@ -60,7 +60,7 @@ it("the calls of one turn share a request, and one that fails harms no other", a
 it("each call gets its own reply, in whatever order the leader answers them", async () => {
   const { all } = pair(String, Number);
   const commands = fc.array(fc.constantFrom("0", "1", "4", "bad"), { minLength: 2 });
-  const property = fc.asyncProperty(commands, async (batch) => {
+  const property = fc.property(commands, async (batch) => {
     expect(await all(...batch)).toEqual(batch.map((it) => (it === "bad" ? "Refused" : it)));
   });
   await fc.assert(property, { numRuns: 20 });
@@ -164,7 +164,7 @@ it("a request ends with its last caller", async () => {
   expect(ended).toHaveBeenCalledOnce();
 });
 
-it("a response goes as JSON only if that gives the same as a clone", () => {
+it("a response goes as JSON only if that gives the same as a clone", async () => {
   const shared = {};
   const odd = [-0, NaN, [shared, shared], { a: undefined }, Object.assign(Array(1), { a: 1 })];
   expect(odd.filter((it) => isExactAsJson(it))).toEqual([]);
@@ -174,5 +174,5 @@ it("a response goes as JSON only if that gives the same as a clone", () => {
     if (isExactAsJson(it))
       expect(JSON.parse(JSON.stringify(it))).toStrictEqual(structuredClone(it));
   });
-  return fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

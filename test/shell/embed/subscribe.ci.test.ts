@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import * as Schema from "effect/Schema";
 import * as Stream from "effect/Stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Subscriptions } from "../../../shell/driver/subscriptions.ts";
 import {
@@ -147,7 +147,7 @@ it("events and gaps cover each index once, whenever the subscriber reads", async
     maxLength: 60,
     size: "max",
   });
-  const covers = fc.asyncProperty(steps, fc.integer({ min: 1, max: 4 }), async (all, capacity) => {
+  const covers = fc.property(steps, fc.integer({ min: 1, max: 4 }), async (all, capacity) => {
     const subscriptions = new Subscriptions<number, number>({ index: 0, state: 0 });
     const subscription = subscriptions.open({ capacity });
     let [index, seen] = [0, 0];

@@ -1,17 +1,17 @@
 /** Snapshots come in small chunks, each made when it is asked for. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CHUNK, chunksOfBytes, chunksOfText } from "../../../shell/interfaces/snapshot-source.ts";
 
 describe("the chunks of a text", () => {
-  it("are its bytes, wherever its parts are cut", () => {
+  it("are its bytes, wherever its parts are cut", async () => {
     // Surrogates in all places, so that parts and chunks end between their halves.
     const units = fc.constantFrom("a", "é", "\u{1F600}", "\u2028");
     const text = fc
       .array(units, { minLength: 1, maxLength: 9 })
       .map((some) => some.join("").repeat(80_000));
     const cuts = fc.array(fc.nat(700_000), { maxLength: 9 });
-    fc.assert(
+    await fc.assert(
       fc.property(text, cuts, (whole, at) => {
         const ends = [0, ...at.toSorted((a, b) => a - b), whole.length];
         const parts = ends.slice(1).map((end, i) => whole.slice(ends[i], end));

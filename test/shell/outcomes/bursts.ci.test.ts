@@ -54,7 +54,7 @@ it.each([
       store.readSnapshot = (snapshot) => sleep(10).then(() => read(snapshot));
     }
     const expected: string[] = [];
-    const property = fc.asyncProperty(bursts, fc.boolean(), async (commands, hasSnapshot) => {
+    const property = fc.property(bursts, fc.boolean(), async (commands, hasSnapshot) => {
       if (hasSnapshot) await all.n1.takeSnapshot();
       let isOver = false;
       const reading = [all.n1, all.n2].map(async (server) => {

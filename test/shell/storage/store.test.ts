@@ -6,7 +6,7 @@ import { join } from "node:path";
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
 import {
   durableAfter,
@@ -47,7 +47,7 @@ const steps = fc.array(
 it("writes come back as the contract of `persist` says", async () => {
   const folder = newFolder(FAST);
   let run = 0;
-  const property = fc.asyncProperty(steps, async (all) => {
+  const property = fc.property(steps, async (all) => {
     const options = { ...newOptionsIn(join(folder, `${run++}`)) };
     let expected = initialDurable(conformanceConfiguration);
     let open = DiskStore.open(options);

@@ -1,6 +1,6 @@
 /** Entries travel as blocks where they fit in one, and as JSON otherwise. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, it } from "vitest";
 import type { Entry, Message, Payload } from "../../../kernel/index.ts";
 import { decodeBlock, encodeBlock, piecesOfBlock } from "../../../shell/interfaces/entry-block.ts";
@@ -34,7 +34,7 @@ function wholeFrameOf(message: Message): [number, Buffer] {
   return [type, Buffer.concat(pieces)];
 }
 
-it("any commands come back from a block, which is smaller than their JSON", () => {
+it("any commands come back from a block, which is smaller than their JSON", async () => {
   const text = fc.oneof(fc.string({ unit: "binary" }), fc.string({ unit: "binary-ascii" }));
   const payload = fc.oneof(text.map(command), fc.constantFrom(...PAYLOADS));
   const property = fc.property(fc.array(payload, { minLength: 1 }), (payloads) => {
@@ -42,7 +42,7 @@ it("any commands come back from a block, which is smaller than their JSON", () =
     expect([type, messageInBlock(body)]).toEqual([FRAME.block, append(payloads)]);
     expect(body.length).toBeLessThan(encode(append(payloads)).length);
   });
-  fc.assert(property, { seed: SEED });
+  await fc.assert(property, { seed: SEED });
 });
 
 it.each<[string, Message]>([

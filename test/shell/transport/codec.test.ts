@@ -1,6 +1,6 @@
 /** The message codec: exact round trips, and the refusal of anything else. */
 import * as Result from "effect/Result";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Message, validateMessage } from "../../../kernel/index.ts";
 import { LocalAdmission } from "../../../shell/identity/local-admission.ts";
@@ -72,9 +72,9 @@ describe("messages as bytes", () => {
     },
   );
 
-  it("a command of any text comes back exactly", () => {
+  it("a command of any text comes back exactly", async () => {
     const text = fc.oneof(anyText(), fc.constant("\ud800 and \udc00"));
-    fc.assert(
+    await fc.assert(
       fc.property(text, (it) => {
         const payload = { kind: "command", command: it } as const;
         const message = { ...full, entries: [{ index: 3, term: 1, payload }] };
@@ -84,10 +84,10 @@ describe("messages as bytes", () => {
     );
   });
 
-  it("a message that was changed anywhere is refused, or is one that the kernel takes", () => {
+  it("a message that was changed anywhere is refused, or is one that the kernel takes", async () => {
     const outcomes = { taken: 0, refused: 0 };
     const one = fc.constantFrom<Message>(...oneOfEach, full);
-    fc.assert(
+    await fc.assert(
       fc.property(one, fc.nat(), fc.option(odd, { nil: undefined }), (message, at, to) => {
         const all = pathsIn(message);
         const other = changed(message, all[at % all.length] ?? [], to) ?? null;

@@ -1,5 +1,5 @@
 /** Framing of arbitrarily split streams, and malformed streams. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   FRAME,
@@ -50,8 +50,8 @@ const stream = (frames: readonly (readonly [number, Uint8Array])[]): Buffer =>
 const cuts = fc.array(fc.nat(), { maxLength: 12 });
 
 describe("frames", () => {
-  it("are the same however the stream is cut", () => {
-    fc.assert(
+  it("are the same however the stream is cut", async () => {
+    await fc.assert(
       fc.property(fc.array(anyFrame, { maxLength: 6 }), cuts, (frames, offsets) => {
         const expected = frames.map(([type, body]) => [type, Buffer.from(body).toString("latin1")]);
         const result = read(cut(stream(frames), offsets));
@@ -61,9 +61,9 @@ describe("frames", () => {
     );
   });
 
-  it("that come before something wrong are read; nothing is read after it", () => {
+  it("that come before something wrong are read; nothing is read after it", async () => {
     const oversized = frame(FRAME.message, new Uint8Array(MAX_BODY + 1));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyFrame, { maxLength: 4 }), cuts, (frames, offsets) => {
         const good = frame(FRAME.message);
         const bytes = Buffer.concat([stream(frames), oversized, good, good]);
@@ -89,10 +89,10 @@ describe("frames", () => {
 });
 
 describe("random bytes", () => {
-  it("give frames or a FrameError, and nothing else", () => {
+  it("give frames or a FrameError, and nothing else", async () => {
     const faults = new Set<string | null>();
     const bytes = fc.uint8Array({ maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, fc.boolean(), cuts, (noise, isBegun, offsets) => {
         const all = Buffer.concat([isBegun ? PREAMBLE : Buffer.alloc(0), noise]);
         const whole = read([all]);

@@ -5,6 +5,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { applicationProperty } from "../../../simulator/fast-check.ts";
 import { sum } from "../../shell/embed/servers.ts";
+import { runDetailsOf } from "../../tools/run-details.ts";
 import {
   CALM,
   calling,
@@ -393,10 +394,10 @@ test("fast-check takes no two runs for equal, and can skip one", async () => {
     fc.pre(++count % 3 > 0);
   };
   const property = applicationProperty(sum, run, { ...SMALL, ...CALM });
-  const { failed, numSkips } = await fc.check(property, {
+  const { failed, numSkips } = await runDetailsOf(property, {
     seed: 1,
     numRuns: 8,
-    ignoreEqualValues: true,
+    plugins: [fc.ignoreEqualValues()],
   });
   expect([failed, numSkips, property.coverage().runs]).toEqual([false, 4, 8]);
 });

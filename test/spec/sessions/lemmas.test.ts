@@ -1,6 +1,6 @@
 /** The contracts of sessions hold in Node too, along a life of each kind of session. */
 import { registerHooks } from "node:module";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { tryLemma } from "../../../spec/contract/lemmas/words.ts";
 import type * as OfClients from "../../../spec/contract/sessions/lemmas.ts";
@@ -51,7 +51,7 @@ it.each([true, false])("a command, its retry and a restore; with optional functi
   });
 });
 
-it("a sender keeps its rules through retries, doubts and denials", () => {
+it("a sender keeps its rules through retries, doubts and denials", async () => {
   const attempt = fc.record({
     applied: fc.nat(9),
     isStopping: fc.boolean(),
@@ -76,7 +76,7 @@ it("a sender keeps its rules through retries, doubts and denials", () => {
     expect(trial).toMatchObject({ unmet: [], broken: [] });
     for (const it of trial.reached) reached.add(it);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
   expect([...reached].sort()).toEqual(["deny", "doubt", "look", "retry", "send"]);
 });
 

@@ -1,5 +1,5 @@
 /** Audits of real drivers' journals, intact and tampered with. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Effect, type Event, recover, step } from "../../../../kernel/index.ts";
 import {
@@ -159,7 +159,7 @@ describe("a clean audit", () => {
   it("verifies clusters under random faults", async () => {
     let restarts = 0;
     await fc.assert(
-      fc.asyncProperty(fc.nat(), async (seed) => {
+      fc.property(fc.nat(), async (seed) => {
         const report = await audited(await lived((c) => busyWorkload(c, 120, 0.04), { seed }));
         expect(report.fault).toBeNull();
         restarts += report.counts.restarts;
@@ -197,34 +197,29 @@ const linesIn = (name: string): string[] => (clean.get(name) ?? "").split("\n").
 describe("a journal that was tampered with", () => {
   it("a byte that was flipped", async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.constantFrom(...clean.keys()),
-        fc.nat(),
-        fc.nat(7),
-        async (name, at, bit) => {
-          const bytes = Buffer.from(clean.get(name) ?? "");
-          const position = at % bytes.length;
-          bytes[position] = (bytes[position] ?? 0) ^ (1 << bit);
-          const line = bytes.subarray(0, position).toString("latin1").split("\n").length;
-          const text = bytes.toString("latin1");
-          await inDirectory(async (directory) => {
-            const { writeFileSync } = await import("node:fs");
-            write(directory, clean);
-            writeFileSync(`${directory}/${name}`, text, "latin1");
-            const { fault } = await audit({ directories: [directory], conformance: false });
-            // A changed line break shows at the line, or where the next one begins.
-            expect(fault?.place?.file).toContain(name);
-            expect([line, line + 1]).toContain(fault?.place?.line);
-          });
-        },
-      ),
+      fc.property(fc.constantFrom(...clean.keys()), fc.nat(), fc.nat(7), async (name, at, bit) => {
+        const bytes = Buffer.from(clean.get(name) ?? "");
+        const position = at % bytes.length;
+        bytes[position] = (bytes[position] ?? 0) ^ (1 << bit);
+        const line = bytes.subarray(0, position).toString("latin1").split("\n").length;
+        const text = bytes.toString("latin1");
+        await inDirectory(async (directory) => {
+          const { writeFileSync } = await import("node:fs");
+          write(directory, clean);
+          writeFileSync(`${directory}/${name}`, text, "latin1");
+          const { fault } = await audit({ directories: [directory], conformance: false });
+          // A changed line break shows at the line, or where the next one begins.
+          expect(fault?.place?.file).toContain(name);
+          expect([line, line + 1]).toContain(fault?.place?.line);
+        });
+      }),
       runs,
     );
   });
 
   it("a line that was dropped, repeated, or swapped with the next", async () => {
     await fc.assert(
-      fc.asyncProperty(anyLine, async ([name, at]) => {
+      fc.property(anyLine, async ([name, at]) => {
         const index = middle(linesIn(name), at);
         const dropped = withLines(clean, name, (lines) => lines.toSpliced(index, 1));
         expect((await violationOf(dropped, name, index + 1))?.rule).toBe("Hash Chain");

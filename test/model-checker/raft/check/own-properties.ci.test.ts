@@ -1,5 +1,5 @@
 /** A user's invariants and goals, in the library. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { lastIndex, type State } from "../../../../kernel/index.ts";
 import {
@@ -284,14 +284,14 @@ describe("no mode drops a property in silence", () => {
     expect(trace).toMatchObject({ property: "No Leader", own: "invariant" });
   });
 
-  it("random schedules check an invariant, and count the goals that they reach", () => {
+  it("random schedules check an invariant, and count the goals that they reach", async () => {
     const { violation } = fuzzKernel(kernel, { runs: 5, seed: SEED });
     expect(violation?.message).toMatch(/^No Leader is violated.*\n\n {2}n\d leads\./);
     expect(replay(violation!.trace, kernel).ok).toBe(true);
 
     const nowhere = reachable("cluster", "Nobody", "", (all) => all.length === 0);
     const property = kernelProperty(kernelOf(aLeader, nowhere));
-    fc.assert(property, { numRuns: 2 });
+    await fc.assert(property, { numRuns: 2 });
     expect(property.coverage().reached).toContain("A Leader");
     expect(property.coverage().unreached).toContain("Nobody");
   });

@@ -3,7 +3,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Message, State } from "../../../../kernel/index.ts";
 import { check } from "../../../../model-checker/raft/check/check.ts";
@@ -118,7 +118,7 @@ describe("every kernel transition is a step of the specification", () => {
     const bounds = { ...WIDE, ...changes };
     const conformance = await loadConformance(bounds);
     const choices = fc.array(fc.nat({ max: 1 << 16 }), { size: "max", maxLength: 150 });
-    fc.assert(
+    await fc.assert(
       fc.property(choices, (drawn) => {
         randomWalk(bounds, drawn, (step) => {
           const fault = conformance.check(step);

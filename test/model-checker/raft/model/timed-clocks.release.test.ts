@@ -2,7 +2,7 @@
  * The untimed model over-approximates real clocks. Here servers have timers on drifting clocks, and
  * messages have arbitrary delays. Every such run must be a run of the untimed model.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Effect, recover, type Timer } from "../../../../kernel/index.ts";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
@@ -172,9 +172,9 @@ const choice = fc.tuple(
 const choices = fc.array(choice, { minLength: 100, maxLength: 250, size: "max" });
 
 describe("with clocks whose rates differ by no more than leases allow for", () => {
-  it("the world rules nothing out that happens, and reads are linearizable", () => {
+  it("the world rules nothing out that happens, and reads are linearizable", async () => {
     let leased = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(rates, choices, (drawn, all) => {
         const run = play(drawn, all, LENGTHS.lease);
         leased += run.leased;
@@ -185,8 +185,8 @@ describe("with clocks whose rates differ by no more than leases allow for", () =
     expect(leased).toBeGreaterThan(30);
   });
 
-  it("where leases run longer than promises, what happens is what the world rules out", () => {
-    const samples = fc.sample(fc.tuple(rates, choices), { seed: 1, numRuns: 300 });
+  it("where leases run longer than promises, what happens is what the world rules out", async () => {
+    const samples = await fc.sample(fc.tuple(rates, choices), { seed: 1, numRuns: 300 });
     const refused = samples.map(([drawn, all]) => play(drawn, all, 3).refused);
     expect(refused.filter((it) => it?.startsWith("clocks")).length).toBeGreaterThan(0);
   });

@@ -1,5 +1,5 @@
 /** The rules of the cluster model: network, storage, budgets, and the schedule syntax. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Bounds, defaultBounds } from "../../../../model-checker/raft/model/bounds.ts";
 import { canonicalWorld } from "../../../../model-checker/raft/model/canonical-world.ts";
@@ -146,10 +146,10 @@ describe("what cannot happen is refused with its reason", () => {
 });
 
 describe("the schedule syntax", () => {
-  it("says every enabled action, and reads it back", () => {
+  it("says every enabled action, and reads it back", async () => {
     const choices = fc.array(fc.nat(), { maxLength: 40, size: "max" });
     const bounds = { ...open, duplications: 9, loss: true };
-    fc.assert(
+    await fc.assert(
       fc.property(
         choices,
         fc.constantFrom<Bounds["network"]>("unordered", "fifo"),

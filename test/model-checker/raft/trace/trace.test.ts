@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Bounds,
@@ -89,18 +89,18 @@ function traceFrom(lines: readonly string[]): Trace {
 }
 
 describe("the trace format", () => {
-  it("is parsed back to what was written", () => {
-    fc.assert(
+  it("is parsed back to what was written", async () => {
+    await fc.assert(
       fc.property(traces, (trace) => {
         expect(parseTrace(formatTrace(trace))).toEqual(trace);
       }),
     );
   });
 
-  it("never throws, whatever the text", () => {
+  it("never throws, whatever the text", async () => {
     const word = fc.constantFrom("quorate trace 1", "property none", "bound", "servers", "=", "#");
     const text = fc.array(fc.oneof(word, fc.string()), { size: "medium" });
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.constantFrom("\n", " "), (parts, by) => {
         expect(parseTrace(parts.join(by))).toBeTypeOf("object");
       }),
@@ -208,10 +208,10 @@ describe("replay", () => {
   });
 });
 
-it("a batch of any commands is parsed back to what was written", () => {
+it("a batch of any commands is parsed back to what was written", async () => {
   const world = initialWorld(defaultBounds);
   const commands = fc.array(fc.string({ unit: fc.constantFrom(..."a %#=;0\n") }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(commands, (all) => {
       const action = { kind: "propose-batch", server: "n1", commands: all } as const;
       expect(parseAction(world, formatAction(world, action))).toEqual(action);

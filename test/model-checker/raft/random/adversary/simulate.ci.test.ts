@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, describe, expect, it } from "vitest";
 import { lastIndex } from "../../../../../kernel/index.ts";
 import { type Bounds, defaultBounds } from "../../../../../model-checker/raft/model/bounds.ts";
@@ -83,8 +83,8 @@ function stepsOf(plan: Plan): readonly (readonly [World, WorldStep])[] {
 
 describe("evaluating what a step can have changed", () => {
   let runs: readonly ReturnType<typeof stepsOf>[] = [];
-  beforeAll(() => {
-    runs = fc.sample(plans, { seed: 1, numRuns: 25 }).map(stepsOf);
+  beforeAll(async () => {
+    runs = (await fc.sample(plans, { seed: 1, numRuns: 25 })).map(stepsOf);
     return () => {
       runs = [];
     };
@@ -103,7 +103,7 @@ describe("evaluating what a step can have changed", () => {
 });
 
 describe("a run", () => {
-  it("is its actions: written down and read back, it replays exactly", () => {
+  it("is its actions: written down and read back, it replays exactly", async () => {
     const replays = (plan: Plan): void => {
       const schedule = scheduleOf(wide, simulate(plan).actions);
       const text = formatTrace({ property: null, schedule, bounds: wide });
@@ -111,7 +111,7 @@ describe("a run", () => {
       if ("fault" in trace) throw new Error(trace.fault);
       expect(replay(trace)).toMatchObject({ ok: true, violation: null });
     };
-    fc.assert(fc.property(plans, replays), { seed: 2, numRuns: 5 });
+    await fc.assert(fc.property(plans, replays), { seed: 2, numRuns: 5 });
   });
 
   it("that does not converge is a violation", () => {

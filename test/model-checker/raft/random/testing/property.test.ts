@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   fuzzKernel,
   type Kernel,
@@ -12,6 +12,7 @@ import { describe, expect, it, vi } from "vitest";
 import * as kernelModule from "../../../../../kernel/index.ts";
 import { parseTrace, replay } from "../../../../../model-checker/index.ts";
 import { always, sometimes } from "../../../../../spec/index.ts";
+import { runDetailsOf } from "../../../../tools/run-details.ts";
 
 const small = { servers: [3], tactics: 20 };
 const forgetful: Kernel = {
@@ -28,21 +29,23 @@ function replayed(violation: KernelViolation | null, kernel: Kernel) {
 }
 
 describe("kernelProperty", () => {
-  it("fails with a shrunk chart, which the seed and path of fast-check reproduce", () => {
-    const first = fc.check(kernelProperty(forgetful, small), { seed: 1 });
+  it("fails with a shrunk chart, which the seed and path of fast-check reproduce", async () => {
+    const first = await runDetailsOf(kernelProperty(forgetful, small), { seed: 1 });
     const violation = first.errorInstance as KernelViolation;
     expect(violation).toBeInstanceOf(KernelViolation);
     expect(violation.trace.actions.length).toBeLessThan(5);
     expect(violation.message).toMatch(/is violated by \d actions?\..*n1 +n2 +n3/s);
     expect(replayed(violation, forgetful)).toMatchObject({ violation: violation.property });
     const again = { seed: first.seed, path: first.counterexamplePath ?? "" };
-    expect(fc.check(kernelProperty(forgetful, small), again).errorInstance).toEqual(violation);
+    expect((await runDetailsOf(kernelProperty(forgetful, small), again)).errorInstance).toEqual(
+      violation,
+    );
   });
 
-  it("passes the real kernel, and tells what it did and did not reach", () => {
+  it("passes the real kernel, and tells what it did and did not reach", async () => {
     const property = kernelProperty(realKernel, small);
     expect(property.coverage().reached).toEqual([]);
-    fc.assert(property, { seed: 1, numRuns: 3 });
+    await fc.assert(property, { seed: 1, numRuns: 3 });
     const { runs, reached, unreached, summary } = property.coverage();
     expect([runs, reached.includes("command committed")]).toEqual([3, true]);
     expect(summary).toContain(`Not reached: ${unreached[0]}`);
@@ -114,8 +117,8 @@ describe("a property that throws", () => {
   });
 });
 
-it("a plan of `schedules` runs on any kernel", () => {
-  const plans = fc.sample(schedules(small), { seed: 1, numRuns: 2 });
+it("a plan of `schedules` runs on any kernel", async () => {
+  const plans = await fc.sample(schedules(small), { seed: 1, numRuns: 2 });
   expect(plans.map((plan) => runSchedule(plan).violation)).toEqual([null, null]);
   expect(plans.map((plan) => runSchedule(plan, forgetful).violation)).not.toContain(null);
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   bugNamed,
   fuzzKernel,
@@ -36,12 +36,12 @@ it.each([
   },
 );
 
-it("a bug that needs stored entries shrinks to a lower start, and not to none", () => {
+it("a bug that needs stored entries shrinks to a lower start, and not to none", async () => {
   const step: Kernel["step"] = (config, state, event) => {
     const isLong = state.log.entries.length >= 8;
     return realKernel.step(config, isLong ? { ...state, votedFor: null } : state, event);
   };
-  const [drawn] = fc.sample(schedules({ servers: [5] }), { seed: 1, numRuns: 1 });
+  const [drawn] = await fc.sample(schedules({ servers: [5] }), { seed: 1, numRuns: 1 });
   if (drawn === undefined) throw new Error("no plan was drawn");
   const plan = { ...drawn, bounds: { ...drawn.bounds, stored: 62 } };
   const { world } = shrinkRun(plan, simulate(plan, undefined, { ...realKernel, step }));

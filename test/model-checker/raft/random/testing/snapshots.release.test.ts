@@ -1,5 +1,5 @@
 /** The documented 200 runs bring a snapshot to each kind of log. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { kernelWith, schedules } from "quorate/testing";
 import { expect, it } from "vitest";
 import {
@@ -10,8 +10,7 @@ import { startSimulation } from "../../../../../model-checker/raft/random/advers
 import { snapshotBugs } from "./snapshot-bugs.ts";
 
 /** To save time, only the runs that favour these snapshots, and the small clusters first. */
-const plans = fc
-  .sample(schedules(), { seed: 1, numRuns: 200 })
+const plans = (await fc.sample(schedules(), { seed: 1, numRuns: 200 }))
   .filter(({ weights }) => {
     const total = weights.reduce((sum, it) => sum + it);
     return weights[tacticNames.indexOf("snapshot-of-known")]! > total / 3;

@@ -1,5 +1,5 @@
 /** The random steps of the quick plan pass, and catch bugs that need inputs which no scope makes. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { kernelWith, realKernel, StepViolation, stepProperty } from "quorate/testing";
 import { expect, it } from "vitest";
 import { step } from "../../../../../kernel/index.ts";
@@ -32,10 +32,10 @@ const CAUGHT_BY: Readonly<Record<string, number>> = {
 /** A violation in one of the published runs, which do not depend on each other. */
 async function violationOf(kernel: typeof realKernel, name: string): Promise<StepViolation | null> {
   const property = await stepProperty(kernel);
-  const runs = fc.sample(property, PUBLISHED);
+  const runs = await fc.sample(property, { ...PUBLISHED, noPredicateExecution: true });
   const first = CAUGHT_BY[name] ?? 0;
   for (const run of [...runs.slice(first), ...runs.slice(0, first)]) {
-    const failure = property.run(run);
+    const failure = await property.run(run, {});
     if (failure === null) continue;
     const { error } = failure as fc.PropertyFailure;
     if (error instanceof StepViolation) return error;

@@ -1,5 +1,5 @@
 /** A property of `quorate/testing` that passes has checked what its user believes. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type Kernel,
   kernelProperty,
@@ -11,6 +11,7 @@ import {
 import { describe, expect, it } from "vitest";
 import * as kernelModule from "../../../../../kernel/index.ts";
 import { invariant, reachable } from "../../../../../spec/index.ts";
+import { runDetailsOf } from "../../../../tools/run-details.ts";
 
 const SMALL = { servers: [3], tactics: 8 };
 
@@ -19,10 +20,10 @@ type Untyped = { readonly term?: number; readonly lastIndex?: number } & object;
 type Own = Parameters<typeof withProperties>[1];
 
 /** The message of the failure of one run with only these properties, or null. */
-function failureOf(own: Own, kernel = realKernel, options = {}): string | null {
+async function failureOf(own: Own, kernel = realKernel, options = {}): Promise<string | null> {
   const all = { ...SMALL, properties: "own", ...options } as const;
   const property = kernelProperty(withProperties(kernel, own), all);
-  const { failed, errorInstance } = fc.check(property, { seed: 1, numRuns: 1 });
+  const { failed, errorInstance } = await runDetailsOf(property, { seed: 1, numRuns: 1 });
   return failed ? (errorInstance as Error).message : null;
 }
 
@@ -34,32 +35,40 @@ const fewLeaders = (most: number) =>
   });
 
 describe("one run of the user's own properties", () => {
-  it("passes if they are sound, also with a view or a field that is seldom seen", () => {
+  it("passes if they are sound, also with a view or a field that is seldom seen", async () => {
     const rare = invariant("step", "Rare", "", (_, { event }) => {
       return (event as Untyped).lastIndex !== -1;
     });
-    expect(failureOf([termsRise("step"), termsRise("restart"), rare, fewLeaders(9)])).toBeNull();
-    expect(failureOf([fewLeaders(1)])).toBeNull();
+    expect(
+      await failureOf([termsRise("step"), termsRise("restart"), rare, fewLeaders(9)]),
+    ).toBeNull();
+    expect(await failureOf([fewLeaders(1)])).toBeNull();
   });
 
-  it("goes on until an invariant has seen its view", () => {
-    expect(failureOf([invariant("restart", "False", "", () => false)])).toMatch(/^False is viol/);
+  it("goes on until an invariant has seen its view", async () => {
+    expect(await failureOf([invariant("restart", "False", "", () => false)])).toMatch(
+      /^False is viol/,
+    );
   });
 
-  it("fails if an invariant reads a field that nothing has", () => {
+  it("fails if an invariant reads a field that nothing has", async () => {
     const blind = invariant("step", "Blind", "", (_, { before, after }) => {
       return (before as Untyped).term === (after as Untyped).term;
     });
-    expect(failureOf([blind])).toMatch(/^Incomplete.*before\.term, which is always undefined/);
+    expect(await failureOf([blind])).toMatch(
+      /^Incomplete.*before\.term, which is always undefined/,
+    );
   });
 
-  it("fails if the kernel does nothing", () => {
+  it("fails if the kernel does nothing", async () => {
     const idle: Kernel = { ...realKernel, step: (_, state) => ({ state, effects: [] }) };
-    expect(failureOf([termsRise("step")], idle)).toMatch(/^Incomplete.*no leader has committed/);
+    expect(await failureOf([termsRise("step")], idle)).toMatch(
+      /^Incomplete.*no leader has committed/,
+    );
   });
 
-  it("fails if they are only goals, and one is not reached", () => {
-    expect(failureOf([fewLeaders(9)])).toMatch(/^Incomplete.*no run reaches "Leaders"/);
+  it("fails if they are only goals, and one is not reached", async () => {
+    expect(await failureOf([fewLeaders(9)])).toMatch(/^Incomplete.*no run reaches "Leaders"/);
   });
 });
 
@@ -85,23 +94,23 @@ describe("a changed function that would never be called is refused", () => {
 });
 
 describe("runs that fast-check takes for equal are equal", () => {
-  const options = { seed: 1, numRuns: 10, ignoreEqualValues: true };
+  const options = { seed: 1, numRuns: 10, plugins: [fc.ignoreEqualValues()] };
 
-  it("for schedules", () => {
+  it("for schedules", async () => {
     const property = kernelProperty(realKernel, SMALL);
-    fc.assert(property, options);
+    await fc.assert(property, options);
     expect(property.coverage().runs).toBe(10);
   });
 
-  it("for moves", () => {
+  it("for moves", async () => {
     let runs = 0;
     const counting = sessionProperty(realKernel);
     const { run } = counting;
-    counting.run = (moves) => {
+    counting.run = (moves, context) => {
       runs++;
-      return run.call(counting, moves);
+      return run.call(counting, moves, context);
     };
-    fc.assert(counting, options);
+    await fc.assert(counting, options);
     expect(runs).toBe(10);
   });
 });
