@@ -37,9 +37,12 @@ function cpuSeconds(): number {
 async function measure(bug: Bug) {
   const property = kernelProperty(await kernelWith(bug), { shrink: false });
   const start = cpuSeconds();
-  // A failed precondition, with no skips allowed, ends the check.
-  const plugins = [fc.beforeEach(() => fc.pre(cpuSeconds() - start < limit))];
-  const parameters = { seed, numRuns: 1e9, maxSkipsPerRun: 0, plugins };
+  const interrupt = new fc.PreconditionFailure(true);
+  const untilLimit: fc.UniversalPlugin = () => ({
+    decorateRun: (run) => (value, context) =>
+      cpuSeconds() - start < limit ? run(value, context) : interrupt,
+  });
+  const parameters = { seed, numRuns: 1e9, plugins: [untilLimit] };
   const { errorInstance: error } = await runDetailsOf(property, parameters);
   if (error !== null && !(error instanceof KernelViolation)) throw error;
   const seconds = cpuSeconds() - start;
