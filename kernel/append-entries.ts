@@ -28,7 +28,13 @@ export function handleAppendEntriesRequest(t: Transition, message: AppendEntries
   // Only up to that entry is this log known to be the same as the leader's.
   const matchIndex = prevLogIndex + message.entries.length;
   commitUpTo(t, Math.min(leaderCommit, matchIndex));
-  send(t, { kind: "append-entries-accepted", ...envelope(t, from), matchIndex });
+  send(t, {
+    kind: "append-entries-accepted",
+    from: t.config.id,
+    to: from,
+    term: t.state.currentTerm,
+    matchIndex,
+  });
 }
 
 /**

@@ -61,7 +61,7 @@ export function appendEntries(log: Log, entries: readonly Entry[]): Log {
     assert(entry.term >= previousTerm && entry.term >= 1, "terms never decrease (L2)");
     previousTerm = entry.term;
   }
-  return { ...log, entries: appendAll(log.entries, entries) };
+  return { baseTerm: log.baseTerm, entries: appendAll(log.entries, entries) };
 }
 
 /** The log with `entries` in place of everything from the index of the first of them on. */
@@ -72,7 +72,7 @@ export function replaceSuffix(log: Log, entries: readonly Entry[]): Log {
 
 /** The log without the entries after `index`. */
 export function truncateAfter(log: Log, index: LogIndex): Log {
-  return { ...log, entries: truncate(log.entries, index) };
+  return { baseTerm: log.baseTerm, entries: truncate(log.entries, index) };
 }
 
 /** The log without the entries up to `index`, which becomes its base (§5.1). */

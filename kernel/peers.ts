@@ -8,7 +8,7 @@ import { configurationOf } from "./configuration.ts";
 import type { Event } from "./events.ts";
 import { otherMembers } from "./quorum.ts";
 import { leaderRole, type Peer } from "./state.ts";
-import { asLeader, ignore, type Transition, updateLeader } from "./transition.ts";
+import { asLeader, ignore, type Transition } from "./transition.ts";
 import type { KernelConfig, LogIndex, ServerId } from "./types.ts";
 
 /**
@@ -58,7 +58,7 @@ export function setPeer(t: Transition, changed: Peer): void {
   const leader = asLeader(t, "only a leader tracks peers");
   assert(changed.matchIndex < changed.nextIndex, "matchIndex < nextIndex");
   const peers = leader.peers.map((peer) => (peer.id === changed.id ? changed : peer));
-  updateLeader(t, { peers });
+  t.state = { ...t.state, role: { ...leader, peers } };
 }
 
 /**

@@ -25,7 +25,7 @@ export function begin(config: KernelConfig, state: State): Transition {
   return { config, state, effects: [], newEntries: [], newBase: null };
 }
 
-/** Replaces some fields of the state. */
+/** Replaces some fields of the state. The paths of each command save its second spread. */
 export function update(t: Transition, change: Partial<State>): void {
   t.state = { ...t.state, ...change };
 }
@@ -40,13 +40,13 @@ export function asLeader(t: Transition, rule: string): LeaderRole {
 /** Replaces some fields of a leader's state. */
 export function updateLeader(t: Transition, change: Partial<LeaderRole>): void {
   const leader = asLeader(t, "only a leader has a leader's state");
-  update(t, { role: { ...leader, ...change } });
+  t.state = { ...t.state, role: { ...leader, ...change } };
 }
 
 /** Replaces the log from the index of the first of `entries` on. */
 export function replaceLogSuffix(t: Transition, entries: readonly Entry[]): void {
   const configurations = configurationsAfter(t.state.configurations, entries);
-  update(t, { log: replaceSuffix(t.state.log, entries), configurations });
+  t.state = { ...t.state, log: replaceSuffix(t.state.log, entries), configurations };
   // One step never replaces what it added itself.
   t.newEntries = [...t.newEntries, ...entries];
 }

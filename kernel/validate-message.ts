@@ -52,6 +52,8 @@ const TYPES: ReadonlyMap<unknown, readonly (readonly [field: string, type: Type]
 /** The first error in `value` as a message, or null. Never throws, whatever the plain data is. */
 export function validateMessage(value: unknown): string | null {
   if (!isRecord(value)) return "not a record";
+  if (isWholeAcceptance(value)) return null;
+  if (isWholeAppend(value)) return validateEntries(value);
   const fields = TYPES.get(value["kind"]);
   if (fields === undefined) return "unknown kind";
   let known = 1;
@@ -75,6 +77,23 @@ export function validateMessage(value: unknown): string | null {
     default:
       return null;
   }
+}
+
+/** The two most common messages are checked by name: a lookup in `TYPES` is several times slower. */
+function isWholeAcceptance(value: Fields): boolean {
+  if (value["kind"] !== "append-entries-accepted") return false;
+  return hasEnvelope(value) && isCount(value["matchIndex"]) && hasOnly(value, 5);
+}
+
+function isWholeAppend(value: Fields): boolean {
+  if (value["kind"] !== "append-entries-request" || !hasEnvelope(value)) return false;
+  const { prevLogIndex, prevLogTerm, leaderCommit, entries } = value;
+  const hasCounts = isCount(prevLogIndex) && isCount(prevLogTerm) && isCount(leaderCommit);
+  return hasCounts && Array.isArray(entries) && hasOnly(value, 8);
+}
+
+function hasEnvelope({ from, to, term }: Fields): boolean {
+  return isName(from) && isName(to) && isCount(term);
 }
 
 function isOf(type: Type, value: unknown): boolean {

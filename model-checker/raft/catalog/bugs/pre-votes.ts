@@ -231,8 +231,7 @@ export const preVotes: readonly Bug[] = [
     name: "one-answer-counts-for-all",
     about: "one answer keeps a leader in office: it counts as an answer of every peer",
     find: `  setPeer(t, heard);`,
-    replace: `  const { peers } = leaderRole(t.state)!;
-  updateLeader(t, { peers: peers.map((it): Peer => ({ ...it, silentFor: 0 })) });`,
+    replace: `  for (const it of leaderRole(t.state)!.peers) setPeer(t, { ...it, silentFor: 0 });`,
     harms: "liveness",
     within: "quorum checks of five",
     breaks: "A Leader Counts Silence",
