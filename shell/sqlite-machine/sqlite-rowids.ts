@@ -1,6 +1,6 @@
 /**
  * Lets `run` of a statement succeed with a rowid beyond 2^53, such as a snowflake id. Some releases
- * of Node round that rowid, and others throw after the row is written. All servers must do the same.
+ * of Node round that rowid, and others throw after the row is written. All servers must agree.
  */
 import type { StatementResultingChanges, StatementSync } from "node:sqlite";
 
