@@ -52,17 +52,8 @@ const TYPES: ReadonlyMap<unknown, readonly (readonly [field: string, type: Type]
 /** The first error in `value` as a message, or null. Never throws, whatever the plain data is. */
 export function validateMessage(value: unknown): string | null {
   if (!isRecord(value)) return "not a record";
-  if (isWholeAcceptance(value)) return null;
-  if (isWholeAppend(value)) return validateEntries(value);
-  const fields = TYPES.get(value["kind"]);
-  if (fields === undefined) return "unknown kind";
-  let known = 1;
-  for (const [field, type] of fields) {
-    if (!isOf(type, value[field])) return `${field} is not a ${type}`;
-    if (value[field] !== undefined) known += 1;
-  }
-  // The log would keep an unknown field, and other servers would receive it.
-  if (!hasOnly(value, known)) return "it has an unknown field";
+  const error = isWholeAcceptance(value) || isWholeAppend(value) ? null : validateFields(value);
+  if (error !== null) return error;
   switch (value["kind"] as Kind) {
     case "append-entries-request":
       return validateEntries(value);
@@ -77,6 +68,19 @@ export function validateMessage(value: unknown): string | null {
     default:
       return null;
   }
+}
+
+function validateFields(value: Fields): string | null {
+  const fields = TYPES.get(value["kind"]);
+  if (fields === undefined) return "unknown kind";
+  let known = 1;
+  for (const [field, type] of fields) {
+    if (!isOf(type, value[field])) return `${field} is not a ${type}`;
+    if (value[field] !== undefined) known += 1;
+  }
+  // The log would keep an unknown field, and other servers would receive it.
+  if (!hasOnly(value, known)) return "it has an unknown field";
+  return null;
 }
 
 /** The two most common messages are checked by name: a lookup in `TYPES` is several times slower. */
