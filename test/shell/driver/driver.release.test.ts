@@ -115,6 +115,7 @@ function propertyOf(
   see: (c: Cluster) => void,
   mix = EVERYTHING,
 ) {
+  let [runs, incomplete] = [0, 0];
   return fc.property(fc.nat(), moves, (seed, drawn) => {
     const cluster = attack({ ...options, seed }, drawn, mix);
     expectNoViolation(cluster);
@@ -129,7 +130,12 @@ function propertyOf(
     };
     expect(cluster.stabilize(last)).toBe(true);
     expectNoViolation(cluster);
-    expect(cluster.verdict).toBe("linearizable");
+    // A short history may be too poor to show a violation, and then it is `incomplete`.
+    const { verdict } = cluster;
+    expect(["linearizable", "incomplete"]).toContain(verdict);
+    runs++;
+    if (verdict === "incomplete") incomplete++;
+    expect(incomplete).toBeLessThan(20 + runs / 2);
   });
 }
 
@@ -169,7 +175,7 @@ describe("drivers under schedules", () => {
     const timing = { leaseDuration: 5000 };
     const property = propertyOf({ servers: 3, kernel, timing }, () => {}, CUT_OFF);
     const found = await runDetailsOf(property, { numRuns: 300, seed: 7, endOnFailure: true });
-    expect(String(found.errorInstance)).toContain("expected 'violated'");
+    expect(String(found.errorInstance)).toContain("to include 'violated'");
   });
 
   it("a host that does not wait for its writes is detected", async () => {

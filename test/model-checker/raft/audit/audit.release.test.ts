@@ -391,7 +391,7 @@ describe("a journal that was tampered with", () => {
       ["event.lastIndex is no count", 2, event('{"kind":"snapshot-taken","lastIndex":1e400}')],
       ["event.voters is no list of names", 2, event('{"kind":"propose-configuration"}')],
       ["event.message is no message: not a record", 2, event('{"kind":"message","message":null}')],
-      ["no room for this", 2, event(`{${persisted},"more":${deep}}`)],
+      ["no such write was asked for", 2, event(`{${persisted},"more":${deep}}`)],
       ["seal is no record", -1, (line) => line.replace(/\{"seal":\{.*?\}/, '{"seal":null')],
     ])("%s", async (what, line, edit) => {
       const at = line < 0 ? (workload.get(name) ?? "").split("\n").length - 2 : line - 1;
