@@ -1,7 +1,14 @@
 /** Builds a commit of this repository in another folder. It needs git's history, and a registry. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
 
 export const REPOSITORY = join(import.meta.dirname, "../..");
 
@@ -25,31 +32,34 @@ export function cloneAndBuild(commit: string, root: string, output: Output = "in
   execFileSync("npm", ["run", "build"], { cwd: root, stdio: ["ignore", output, "inherit"] });
 }
 
-/** Puts the sources of `commit` into the folder `root`, with today's dependencies. It is quick. */
-export function exportSources(commit: string, root: string): void {
+/** Puts the sources of `commit` into the folder `root`, by default with today's dependencies. */
+export function exportSources(commit: string, root: string, installation = REPOSITORY): void {
   mkdirSync(root, { recursive: true });
   git(root, "clone", "--quiet", "--shared", "--no-checkout", REPOSITORY, ".");
   git(root, "checkout", "--quiet", commit);
-  symlinkSync(join(REPOSITORY, "node_modules"), join(root, "node_modules"));
+  symlinkSync(join(installation, "node_modules"), join(root, "node_modules"));
 }
 
-/** The place, version and checksum of each dependency in the text of a `package-lock.json`. */
-function lockedIn(lock: string): string[] {
-  const { "": _, ...dependencies } = JSON.parse(lock).packages;
-  return Object.entries<{ version: string; integrity?: string }>(dependencies).map(
-    ([path, { version, integrity }]) => `${path} ${version} ${integrity}`,
-  );
+/** A folder with the dependencies of `commit`. They are installed once after each `npm ci`. */
+function installationOf(commit: string): string {
+  const folder = join(REPOSITORY, "node_modules/.cache", `release-${commit}`);
+  if (existsSync(folder)) return folder;
+  mkdirSync(dirname(folder), { recursive: true });
+  const cwd = mkdtempSync(`${folder}-`);
+  for (const name of ["package.json", "package-lock.json"])
+    writeFileSync(join(cwd, name), git(REPOSITORY, "show", `${commit}:${name}`));
+  execFileSync("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd });
+  // Another test may have been quicker.
+  if (!existsSync(folder)) renameSync(cwd, folder);
+  return folder;
 }
 
-/** Like `exportSources`, but installs the dependencies of `commit` if we no longer use them all. */
+/** Like `exportSources`, but with the dependencies of `commit`. */
 export function exportRelease(commit: string, root: string): void {
-  const installed = lockedIn(readFileSync(join(REPOSITORY, "package-lock.json"), "utf8"));
-  const needed = lockedIn(git(REPOSITORY, "show", `${commit}:package-lock.json`));
-  if (needed.every((it) => installed.includes(it))) exportSources(commit, root);
-  else cloneAndInstall(commit, root, "inherit");
+  exportSources(commit, root, installationOf(commit));
 }
 
-/** Like `cloneAndBuild`, but installs only where `exportRelease` does. */
+/** Like `cloneAndBuild`, but installs as `exportRelease` does. */
 export function buildRelease(commit: string, root: string): void {
   exportRelease(commit, root);
   execFileSync("npm", ["run", "build"], { cwd: root, stdio: ["ignore", "inherit", "inherit"] });

@@ -51,7 +51,7 @@ it.each<[Kind, Kind]>([
         burst.map((it) => leader?.propose(it).then(() => acknowledged.push(it))),
       );
     }
-    const long = name.padEnd(200_000, "é");
+    const long = `${name} ${acknowledged.length}`.padEnd(200_000, "é");
     await commit(servers, long);
     acknowledged.push(long);
   }
