@@ -23,8 +23,7 @@
  *   --warm-up N     writes at each load before the rounds; 20,000 unless given. V8 goes on
  *                   compiling for about 15,000 lone writes, which take a third longer until then
  *
- * The part `service` needs wrk, and leaves out etcd if that is not installed. The part `limit`
- * compares this tree with and without `--max-data-bytes`. These two parts have no delays.
+ * The part `service` needs wrk, and leaves out etcd if that is not installed. It has no delays.
  *
  * A peer is started three times, as `COMMAND INDEX FIRST_PORT DIRECTORY`. Server INDEX, from 0,
  * listens on 127.0.0.1 at FIRST_PORT + INDEX, and stores its log in DIRECTORY. Its machine counts
@@ -73,7 +72,6 @@ import {
   singlePuts,
   withoutKeepAlive,
 } from "./writes/contenders.ts";
-import { printCostOfLimit } from "./writes/data-limit.ts";
 import { meanTrip } from "./writes/delays.ts";
 import { distantService } from "./writes/distant-service.ts";
 import { watchLargeState } from "./writes/large-state.ts";
@@ -427,12 +425,6 @@ async function measureService(root: string): Promise<readonly Comparison[]> {
   ];
 }
 
-/** Only of this tree. */
-async function measureLimit(): Promise<readonly Comparison[]> {
-  await printCostOfLimit(ourNode);
-  return [];
-}
-
 /** The two servers of this tree. The portable one encrypts its link, and the full one does not. */
 async function measurePortable(): Promise<readonly Comparison[]> {
   const portable = [...bundled("portable-server.ts"), REPOSITORY];
@@ -476,7 +468,6 @@ const PARTS = {
   throws: (root: string) => measureLoad(root, "throws", "one command in a hundred throws"),
   reads: measureReads,
   service: measureService,
-  limit: measureLimit,
 };
 const parts = Object.entries(PARTS).filter(([name]) => name === (values.only ?? name));
 const isCount = (it: number): boolean => Number.isInteger(it) && it > 0;

@@ -115,8 +115,10 @@ groups:
             leader needs so much, look for a follower that lags.
 
       - alert: QuorateHeapTooSmall
-        # The rule of "Size the memory" in docs/operating.md.
-        expr: 15 * quorate_heap_snapshot_bytes / quorate_heap_limit_bytes > 1
+        # The rules of "Size the memory" in docs/operating.md: for the service, and for a program.
+        expr: >-
+          ((5 * quorate_heap_snapshot_bytes and quorate_data_bytes)
+          or 15 * quorate_heap_snapshot_bytes) / quorate_heap_limit_bytes > 1
         labels: { severity: warning }
         annotations:
           summary: "The data of {{ $labels.instance }} needs {{ $value | humanize }} times its heap"

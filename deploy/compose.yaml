@@ -44,7 +44,7 @@ x-settings: &settings
   QUORATE_PEER_CA: /certs/ca.pem
   QUORATE_TOKENS: /tokens.json
   # It fits mem_limit. Change both together: see "Size the memory" in docs/operating.md.
-  QUORATE_MAX_DATA_BYTES: "50000000"
+  QUORATE_MAX_DATA_BYTES: "180000000"
   # For those who ask from inside the container.
   QUORATE_CA: /certs/ca.pem
   QUORATE_ENDPOINTS: https://n1:8101,https://n2:8101,https://n3:8101

@@ -95,7 +95,7 @@ spec:
             # A replica with an empty volume waits. docs/kubernetes.md founds the cluster.
             - { name: QUORATE_JOIN, value: "true" }
             # It fits the memory below. Change both together.
-            - { name: QUORATE_MAX_DATA_BYTES, value: "50000000" }
+            - { name: QUORATE_MAX_DATA_BYTES, value: "180000000" }
             # For commands that you run inside a pod.
             - { name: QUORATE_CA, value: /secret/ca.pem }
             - name: QUORATE_ENDPOINTS

@@ -9,12 +9,14 @@
 import type { Snapshot } from "../kernel/index.ts";
 import { parsedJson } from "../shell/interfaces/error-message.ts";
 import type { Status } from "../shell/interfaces/server.ts";
+import { chunksOfText } from "../shell/interfaces/snapshot-source.ts";
 import type { Backup } from "../shell/storage/backup.ts";
 import { parseSessionCommand, SnapshotError, snapshotParts } from "../state-machine/index.ts";
 import { serviceMachine } from "./machine.ts";
 import type { ClusterState } from "./machines/cluster.ts";
-import { type KeyValueState, keyValueMachine } from "./machines/key-value.ts";
+import { Cursor } from "./machines/cursor.ts";
 import { keyValueLimits, parseKeyValueCommand } from "./machines/key-value-command.ts";
+import { type KeyValueState, partsOfKeys, readKeys } from "./machines/key-value-snapshot.ts";
 
 const FORMAT = "quorate backup 1";
 
@@ -50,17 +52,17 @@ export function* backupOf(
   const addresses = [...state.addresses].map(([id, address]) => ({ id, ...address }));
   const head = { format: FORMAT, cluster, index, term, configuration, addresses };
   yield `${JSON.stringify(head)}\n`;
-  yield* snapshotParts(keyValueMachine(), state.sessions.machine);
+  yield* partsOfKeys(state.sessions.machine);
   yield "\n";
 }
 
 /**
  * The snapshot from which a new cluster starts with the keys of a backup.
- * Throws SnapshotError if the text is not a backup.
+ * Throws SnapshotError if the text, which may come in parts, is not a backup.
  */
-export function snapshotOfBackup(text: string): Backup {
-  const end = text.indexOf("\n");
-  const head = parsedJson(text.slice(0, Math.max(0, end))) as Head | null | undefined;
+export function snapshotOfBackup(given: string | Iterable<string>): Backup {
+  const text = new Cursor(typeof given === "string" ? [given] : given);
+  const head = parsedJson(text.upTo("\n")) as Head | null | undefined;
   if (head?.format !== FORMAT) throw new SnapshotError("the text is not a backup");
   const { cluster = "" } = head;
   if (typeof cluster !== "string") throw new SnapshotError("line 1: cluster: expected a text");
@@ -70,9 +72,9 @@ export function snapshotOfBackup(text: string): Backup {
   }
   const machine = serviceMachine();
   const { addresses, sessions } = machine.initial;
-  const keys = keyValueMachine().restore(text.slice(end + 1).trimEnd());
+  const keys = readKeys(text, keyValueLimits, "padded");
   const state = { addresses, sessions: { ...sessions, machine: keys } };
   const { index: lastIndex, term: lastTerm, configuration } = head;
-  const data = new TextEncoder().encode(machine.snapshot(state));
+  const data = Buffer.concat([...chunksOfText(snapshotParts(machine, state))]);
   return { cluster, snapshot: { lastIndex, lastTerm, configuration }, data };
 }

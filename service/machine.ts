@@ -11,8 +11,9 @@ import {
 /** The maximum number of open sessions. It must never change: old logs depend on it. */
 const MAX_SESSIONS = 10_000;
 
-export function serviceMachine(
-  keys: StateMachine<KeyValueState, KeyValueResponse> = keyValueMachine(),
-): StateMachine<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>> {
-  return withChecksums(clusterMachine(keys, { maxSessions: MAX_SESSIONS }));
+export function serviceMachine(): StateMachine<
+  ClusterState<KeyValueState>,
+  ClusterResponse<KeyValueResponse>
+> {
+  return withChecksums(clusterMachine(keyValueMachine(), { maxSessions: MAX_SESSIONS }));
 }

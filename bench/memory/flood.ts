@@ -1,4 +1,4 @@
-/** 64 clients try to write ten times as much data as `--max-data-bytes` allows. */
+/** 64 clients try to write ten times `dataBytes` to servers with the default limit on their data. */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failed, makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
@@ -48,7 +48,7 @@ export async function floodTrial(options: TrialOptions): Promise<Flood> {
   }
 }
 
-function serversOf({ main, dataBytes, memoryBytes, ports }: TrialOptions): ServerProcess[] {
+function serversOf({ main, memoryBytes, ports }: TrialOptions): ServerProcess[] {
   const folder = makeTempDirectory();
   const ids = ["n1", "n2", "n3"];
   const urlOf = (at: number): string => `http://127.0.0.1:${ports[at + 3]}`;
@@ -59,21 +59,20 @@ function serversOf({ main, dataBytes, memoryBytes, ports }: TrialOptions): Serve
       new ServerProcess(id, urlOf(at), [
         ...[`--max-old-space-size=${heap}`, "--max-semi-space-size=16", main, "serve", "--create"],
         ...["--id", id, "--data-dir", join(folder, id), "--insecure", "--members", members],
-        ...["--election-timeout", "5000", "--max-data-bytes", String(dataBytes)],
+        ...["--election-timeout", "5000"],
       ]),
   );
 }
 
 async function flood(
   clients: readonly PromiseClient[],
-  { dataBytes, valueBytes }: TrialOptions,
+  { dataBytes, valueChars }: TrialOptions,
 ): Promise<Pick<Flood, "keys" | "refusals">> {
   const [keys, refusals]: [string[], number[]] = [[], []];
-  // With the `€`, V8 needs two bytes for each character.
-  const value = "€".padEnd(valueBytes - 2, "x");
+  const value = "€".padEnd(valueChars, "x");
   let puts = 0;
   const write = async (client: PromiseClient): Promise<void> => {
-    while (puts * valueBytes < 10 * dataBytes) {
+    while (puts * valueChars < 10 * dataBytes) {
       const [key, began] = [`key ${puts++}`, performance.now()];
       try {
         await client.put(key, value);

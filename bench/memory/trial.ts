@@ -1,23 +1,18 @@
 /**
- * Puts three servers of the service through what needs the most memory. Each value has a `€`, so
- * V8 stores it with two bytes a character, in the state and in the log.
+ * Puts three servers of the service through what needs the most memory. They have the default limit
+ * on their data, so the trial also fails if that refuses a write.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
-import { snapshotDefaults } from "../../shell/runtime/make-server.ts";
 import { cleanUp, makeTempDirectory } from "../shell/process.ts";
 import { NarrowLink } from "./narrow-link.ts";
 import { type Peaks, ServerProcess } from "./process.ts";
+import { Workload, type WorkloadOptions } from "./workload.ts";
 
-export interface TrialOptions {
+export interface TrialOptions extends WorkloadOptions {
   /** The file of the command `quorate`. */
   readonly main: string;
-  /** The size of all values together, and of each. */
-  readonly dataBytes: number;
-  readonly valueBytes: number;
-  /** The memory of each server. Half of it is heap, as in a container. */
-  readonly memoryBytes: number;
   /** Seven free ports. */
   readonly ports: readonly number[];
 }
@@ -25,7 +20,7 @@ export interface TrialOptions {
 /** The highest figures of any server during one phase. */
 export interface Phase extends Peaks {
   readonly name: string;
-  /** The leader holds the longest log that it ever keeps for a follower. */
+  /** The leader may hold the longest log that it ever keeps for a follower. */
   readonly hasLongestLog: boolean;
 }
 
@@ -37,7 +32,11 @@ export async function* memoryTrial(options: TrialOptions): AsyncGenerator<Phase>
     yield await trial.measure("a restart, and a catch-up by snapshot", () => trial.catchUp());
     yield await trial.measure("the longest log for a follower", () => trial.lagFarthest(), true);
     yield await trial.measure("a restart of all with that log", () => trial.restartAll(), true);
-    yield await trial.measure("a follower at 55 % of the speed", () => trial.outrunFollower());
+    yield await trial.measure(
+      "a follower at 55 % of the speed",
+      () => trial.outrunFollower(),
+      true,
+    );
   } finally {
     await trial.close();
   }
@@ -45,6 +44,7 @@ export async function* memoryTrial(options: TrialOptions): AsyncGenerator<Phase>
 
 /** The bytes of values that are written at the same time. */
 const BYTES_IN_FLIGHT = 400_000;
+const MOST_IN_FLIGHT = 512;
 
 class Trial {
   readonly #options: TrialOptions;
@@ -54,14 +54,12 @@ class Trial {
   readonly #follower: ServerProcess;
   readonly #link: NarrowLink;
   readonly #client: PromiseClient;
-  /** The log from which a snapshot is due, and the lag up to which a leader keeps its log. */
-  readonly #usualLog: number;
-  readonly #allowedLag: number;
+  readonly #workload: Workload;
   #puts = 0;
   #isClosed = false;
 
   constructor(options: TrialOptions) {
-    const { main, dataBytes, memoryBytes, ports } = options;
+    const { main, memoryBytes, ports } = options;
     const folder = makeTempDirectory();
     const urlOf = (at: number): string => `http://127.0.0.1:${ports[at + 3]}`;
     const members = [0, 1, 2].map((at) => `n${at + 1}=127.0.0.1:${ports[at]}@${urlOf(at)}`);
@@ -80,8 +78,7 @@ class Trial {
     this.#servers = [this.#leader, serverAt(1), this.#follower];
     this.#link = new NarrowLink(ports[6] as number);
     this.#client = makePromiseClient({ endpoints: [urlOf(0), urlOf(1)], deadline: 120_000 });
-    this.#usualLog = Math.max(snapshotDefaults.maxLogChars, dataBytes);
-    this.#allowedLag = snapshotDefaults.maxLogChars + 2 * dataBytes;
+    this.#workload = new Workload(options);
   }
 
   async measure(name: string, work: () => Promise<void>, hasLongestLog = false): Promise<Phase> {
@@ -102,7 +99,7 @@ class Trial {
   async load(): Promise<void> {
     await this.#link.listen(this.#options.ports[2] as number);
     await this.#startAll();
-    await this.#write(this.#options.dataBytes);
+    await this.#write(this.#workload.keys);
     await this.#snapshotOn(this.#servers);
   }
 
@@ -111,7 +108,8 @@ class Trial {
     await this.#expectInstall(async () => {
       this.#link.narrow();
       const speed = 0.55;
-      await this.#write((1.1 * this.#allowedLag) / (1 - speed), speed);
+      const { allowedLag, longestLog } = this.#workload;
+      await this.#write(Math.min((1.1 * allowedLag) / (1 - speed), 1.6 * longestLog), speed);
       await this.#snapshotOn(this.#servers.slice(0, 2));
       this.#link.grant(Number.POSITIVE_INFINITY);
     });
@@ -119,33 +117,33 @@ class Trial {
 
   /** The follower restores its own snapshot and a long log, and then the leader's snapshot. */
   async catchUp(): Promise<void> {
-    await this.#write(0.9 * this.#usualLog);
+    await this.#write(0.9 * this.#workload.usualLog);
     await this.#follower.kill();
-    await this.#write(this.#options.valueBytes);
+    await this.#write(1);
     await this.#snapshotOn(this.#servers.slice(0, 2));
     await this.#expectInstall(async () => {
       this.#follower.start();
-      await this.#write(0.2 * this.#usualLog);
+      await this.#write(0.2 * this.#workload.usualLog);
     });
   }
 
   /**
    * The leader takes a snapshot when the follower has passed a log of the usual length, and keeps
-   * that log until the follower has passed the snapshot too. So the log has the lag twice.
+   * that log until the follower has passed the snapshot too. So the log has the lag twice, if the
+   * heap has room for that.
    */
   async lagFarthest(): Promise<void> {
     await this.#snapshotOn(this.#servers);
-    // The leader sees a larger lag, because the follower acknowledges only whole messages.
-    const lag = 0.9 * this.#allowedLag - 3e6;
+    const { longestLog, safeLag } = this.#workload;
     const slowSpeed = 0.3;
-    const log = this.#usualLog + 2 * lag;
+    const puts = 0.95 * longestLog;
     this.#link.narrow();
-    const first = lag / (1 - slowSpeed);
+    const first = Math.min(puts, safeLag / (1 - slowSpeed));
     await this.#write(first, slowSpeed);
-    await this.#write(0.97 * log - first, 1);
+    await this.#write(puts - first, 1);
     const leader = this.#leader;
     const entries = (await leader.metric("last_index")) - (await leader.metric("snapshot_index"));
-    if (entries * this.#options.valueBytes < 0.9 * log)
+    if (entries < 0.9 * longestLog)
       throw new Error(
         `the leader has kept only ${entries} entries, so this trial shows too little`,
       );
@@ -172,19 +170,19 @@ class Trial {
     if ((await this.#client.status()).leader?.id !== "n1") await this.#client.transfer("n1");
   }
 
-  /** Overwrites the keys in turn. A narrow link gets the share `speed` of what is written. */
-  async #write(bytes: number, speed = 0): Promise<void> {
-    const { dataBytes, valueBytes } = this.#options;
-    const end = this.#puts + Math.ceil(bytes / valueBytes);
+  /** A narrow link gets the share `speed` of what is written. */
+  async #write(puts: number, speed = 0): Promise<void> {
+    const workload = this.#workload;
+    const end = this.#puts + Math.ceil(puts);
     const writer = async (): Promise<void> => {
       while (this.#puts < end) {
         const put = this.#puts++;
-        const key = `key ${put % Math.floor(dataBytes / valueBytes)}`;
-        await this.#client.put(key, `${put} €`.padEnd(valueBytes - 2, "x"));
-        this.#link.grant(speed * valueBytes);
+        await this.#client.put(workload.keyOf(put), workload.valueOf(put));
+        this.#link.grant(speed * workload.wireBytes);
       }
     };
-    await Promise.all(Array.from({ length: Math.ceil(BYTES_IN_FLIGHT / valueBytes) }, writer));
+    const length = Math.min(Math.ceil(BYTES_IN_FLIGHT / workload.wireBytes), MOST_IN_FLIGHT);
+    await Promise.all(Array.from({ length }, writer));
   }
 
   async #snapshotOn(servers: readonly ServerProcess[]): Promise<void> {

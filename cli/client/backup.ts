@@ -64,7 +64,7 @@ export const command = clientCommand(
  * The backup of a server that does not run, from its whole log: see `replay`. Throws StorageError
  * if it has anything that the service does not write, because the backup would lack that.
  */
-export function backupOfStored({ cluster, server, durable, data }: Stored): string {
+export function backupOfStored({ cluster, server, durable, data }: Stored): Iterable<string> {
   const refuse = (what: string): never =>
     fail(
       `server ${server} of cluster ${cluster}`,
@@ -79,7 +79,7 @@ export function backupOfStored({ cluster, server, durable, data }: Stored): stri
   try {
     const { state, snapshot } = replay(serviceMachine(), durable, data);
     const { lastIndex: appliedIndex, lastTerm: term, configuration } = snapshot;
-    return [...backupOf(cluster, state, { appliedIndex, term, configuration })].join("");
+    return backupOf(cluster, state, { appliedIndex, term, configuration });
   } catch (error) {
     if (!(error instanceof SnapshotError)) throw error;
     return refuse(`its snapshot is not one of keys (${error.message})`);

@@ -2,7 +2,6 @@
 
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
-import { submitOf } from "../../shell/interfaces/internals.ts";
 import type { Outcome } from "./data-limit.ts";
 import {
   type Answer,
@@ -57,7 +56,6 @@ export function batch(context: ApiContext, request: ApiRequest): Answer<Results>
   const commands = commandsIn(request.body);
   if (commands instanceof Problem) return Effect.fail(commands);
   const { server, dataLimit } = context;
-  const submit = submitOf(server.propose);
   const answered = Effect.callback<readonly (Written | Problem)[]>((resume) => {
     const outcomes = new Array<Written | Problem>(commands.length);
     let open = commands.length;
@@ -75,11 +73,10 @@ export function batch(context: ApiContext, request: ApiRequest): Answer<Results>
         if (Exit.isSuccess(exit)) settle(at, writtenIn(exit.value));
         else settle(at, problemIn(exit.cause, operations.keys.batch));
       };
-      if (dataLimit) dataLimit.submit(server, proposal, onExit);
-      else submit(proposal.text, onExit);
+      dataLimit.submit(server, proposal, onExit);
     }
   });
-  const whenReady = dataLimit ? Effect.andThen(dataLimit.ready(server), answered) : answered;
+  const whenReady = Effect.andThen(dataLimit.ready(server), answered);
   return Effect.map(whenReady, (all) => ({ results: all.map((it) => resultOf(context, it)) }));
 }
 

@@ -56,7 +56,7 @@ export const clusterHandlers: Handlers<Cluster> = {
   snapshot,
   backup: ({ server, cluster }) =>
     Effect.map(Effect.andThen(server.read, stateAndStatus(server)), ([state, at]) =>
-      backupOf(cluster, state, at),
+      server.inner.pace(backupOf(cluster, state, at)),
     ),
 };
 
@@ -70,7 +70,7 @@ function status(context: ApiContext): Answer<AnswerTo<Cluster["status"]>> {
     version: VERSION,
     leader: leaderHint(context, state, leaderId),
     ...(disk === null ? {} : { disk }),
-    ...(context.dataLimit && { data: inWholeBytes(context.dataLimit.usageIn(state)) }),
+    data: inWholeBytes(context.dataLimit.usageIn(state)),
     ...(expiry === null ? {} : { certificateExpires: new Date(expiry).toISOString() }),
   }));
 }

@@ -9,9 +9,11 @@ import * as Exit from "effect/Exit";
 import { type InnerServer, submitOf } from "../../shell/interfaces/internals.ts";
 import { type LogFunction, throttled } from "../../shell/interfaces/log.ts";
 import type { RequestError } from "../../shell/interfaces/server.ts";
+import { MAX_SNAPSHOT_BYTES } from "../../shell/interfaces/snapshot-source.ts";
+import { heapLimit, roomForData } from "../../shell/metrics/heap-rule.ts";
 import { sessionOf } from "../../state-machine/session-table.ts";
 import type { ClusterResponse, ClusterState } from "../machines/cluster.ts";
-import { sizeOf } from "../machines/data-size.ts";
+import { mostSizeOf, sizeOf } from "../machines/data-size.ts";
 import type { KeyValueResponse, KeyValueState } from "../machines/key-value.ts";
 import type { KeyValueCommand } from "../machines/key-value-command.ts";
 import { Problem } from "./problem.ts";
@@ -23,19 +25,17 @@ type Server = InnerServer<State, Response>;
 export type Outcome = Exit.Exit<Response, Problem | RequestError>;
 
 /** The size of the key of `command` if that succeeds. An increment counts as a new counter. */
-function sizeAfter(command: KeyValueCommand): number {
+function sizeAfter(command: KeyValueCommand, measure: typeof sizeOf): number {
   if (command.op === "get" || command.op === "delete") return 0;
-  return sizeOf(command.key, command.op === "increment" ? String(command.by) : command.value);
+  return measure(command.key, command.op === "increment" ? String(command.by) : command.value);
 }
 
 function presentSize({ sessions }: State, key: string): number {
-  return sizeOf(key, sessions.machine.items.get(key)?.value);
+  return sessions.machine.items.infoOf(key)?.bytes ?? 0;
 }
 
-function bytesIn({ sessions }: State): number {
-  const { bytes } = sessions.machine;
-  if (bytes === undefined) throw new Error("a limit on the data needs `sizedKeyValueMachine`");
-  return bytes;
+export function bytesIn({ sessions }: State): number {
+  return sessions.machine.items.bytes;
 }
 
 function hasRun({ sessions }: State, { session }: Proposal): boolean {
@@ -46,10 +46,21 @@ function hasRun({ sessions }: State, { session }: Proposal): boolean {
 const idempotencyKeyOf = ({ session }: Proposal): string | undefined =>
   session && `${session.client}.${session.sequence}`;
 
-/** A write under way, and the size that it gives to its key. */
-interface Write {
+/** A write under way. Far from the limit, nobody needs the exact size that it gives to its key. */
+class Write {
   readonly proposal: Proposal;
-  readonly size: number;
+  readonly mostSize: number;
+  #size: number | undefined;
+
+  constructor(proposal: Proposal) {
+    this.proposal = proposal;
+    this.mostSize = sizeAfter(proposal.command, mostSizeOf);
+  }
+
+  get size(): number {
+    this.#size ??= sizeAfter(this.proposal.command, sizeOf);
+    return this.#size;
+  }
 }
 
 /**
@@ -98,28 +109,33 @@ export interface DataUsage {
   readonly maxBytes: number;
 }
 
-/** The server must run `sizedKeyValueMachine`. */
+/** The rest of a snapshot is for the sessions, and for the escapes of the writes under way. */
+const MAX_KEYS_IN_SNAPSHOT = MAX_SNAPSHOT_BYTES - 2 ** 24;
+
 export class DataLimit {
-  readonly #maxBytes: number;
+  readonly #given: number | undefined;
+  readonly #inHeap: number;
   readonly #logRarely: ReturnType<typeof throttled>;
   /** These count too. Otherwise many clients could all take the last room. */
   readonly #underWay = new Set<Write>();
-  /** The sum of their sizes, which is at least what they add to the data. */
+  /** At least what they add to the data. */
   #bytesUnderWay = 0;
   /** Made only near the limit, and kept until the state changes or a write ends. */
   #forecast: Forecast | null = null;
   /** The last term in which this server has led, and has applied the writes of earlier leaders. */
   #currentIn = 0;
 
-  /** Throws RangeError for a bad limit. */
-  constructor(maxBytes: number, log: LogFunction) {
-    if (!(maxBytes > 0)) throw new RangeError("maxDataBytes: expected a number above 0");
-    this.#maxBytes = maxBytes;
+  /** Without `maxBytes`, the limit follows from the `heap`. Throws RangeError for a bad limit. */
+  constructor(maxBytes: number | undefined, log: LogFunction, heap: number = heapLimit()) {
+    if (maxBytes !== undefined && !(maxBytes > 0))
+      throw new RangeError("maxDataBytes: expected a number above 0");
+    this.#given = maxBytes;
+    this.#inHeap = roomForData(heap);
     this.#logRarely = throttled(log);
   }
 
   usageIn(state: State): DataUsage {
-    return { bytes: bytesIn(state), maxBytes: this.#maxBytes };
+    return { bytes: bytesIn(state), maxBytes: this.#maxBytesAt(state) };
   }
 
   /** `ready` and `submit` for a single write. */
@@ -145,25 +161,31 @@ export class DataLimit {
 
   /** Proposes or refuses a write. It keeps its room until it ends, even if its client leaves. */
   submit(server: Server, proposal: Proposal, answer: (outcome: Outcome) => void): void {
-    const write = { proposal, size: sizeAfter(proposal.command) };
+    const write = new Write(proposal);
     const refusal = this.#refusalOf(server, write);
     if (refusal !== null) return answer(Exit.fail(refusal));
     this.#underWay.add(write);
-    this.#bytesUnderWay += write.size;
+    this.#bytesUnderWay += write.mostSize;
     this.#forecast?.add(write);
     submitOf(server.propose)(proposal.text, (outcome) => {
       this.#underWay.delete(write);
-      this.#bytesUnderWay -= write.size;
+      this.#bytesUnderWay -= write.mostSize;
       this.#forecast = null;
       answer(outcome);
     });
   }
 
+  /** However large its heap is, a server whose snapshots fail would fill it with its log. */
+  #maxBytesAt({ sessions }: State): number {
+    const { bytes, snapshotBytes } = sessions.machine.items;
+    return this.#given ?? Math.min(this.#inHeap, bytes + MAX_KEYS_IN_SNAPSHOT - snapshotBytes);
+  }
+
   /** Why there is no room for `write`; null if there is. */
   #refusalOf(server: Server, write: Write): Problem | null {
     const state = Effect.runSync(server.stale);
-    const maxBytes = this.#maxBytes;
-    if (bytesIn(state) + this.#bytesUnderWay + write.size <= maxBytes) return null;
+    const maxBytes = this.#maxBytesAt(state);
+    if (bytesIn(state) + this.#bytesUnderWay + write.mostSize <= maxBytes) return null;
     if (write.size <= presentSize(state, write.proposal.command.key)) return null;
     if (this.#forecast?.state !== state) this.#forecast = new Forecast(state, this.#underWay);
     const { bytes } = this.#forecast;
@@ -173,11 +195,18 @@ export class DataLimit {
     if (this.#forecast.isRetry(write.proposal)) return null;
     // The data of another server may be old, and that server refuses each write anyway.
     if (Effect.runSync(server.inner.route).role !== "leader") return null;
-    const why =
-      `would add ${growth} bytes to ${bytes} bytes of data, and the limit is ${maxBytes}: ` +
-      "delete keys, or give each server more memory and a higher --max-data-bytes";
+    const what = `would add ${growth} bytes to ${bytes} bytes of data`;
+    const why = `${what}, and the limit is ${maxBytes}${this.#adviceAt(maxBytes)}`;
     const facts = { bytes, maxBytes };
     this.#logRarely("full", "warn", "data-limit", `refuses a write that ${why}`, facts);
     return new Problem({ code: "data-limit", detail: `this write ${why}` });
+  }
+
+  #adviceAt(maxBytes: number): string {
+    if (this.#given !== undefined)
+      return ": delete keys, or give each server more memory and a higher --max-data-bytes";
+    if (maxBytes < this.#inHeap)
+      return `, because a snapshot has at most ${MAX_SNAPSHOT_BYTES} bytes: delete keys`;
+    return ", which follows from the leader's heap: delete keys, or give each server more memory";
   }
 }

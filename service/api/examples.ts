@@ -83,6 +83,7 @@ export const examples = {
         version: VERSION,
         leader: { id: "n1", url: EXAMPLE_URL },
         disk: { log: 28848, snapshots: 0 },
+        data: { bytes: 119, maxBytes: 200_000_000 },
       },
     },
     overview: {

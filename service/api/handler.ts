@@ -26,8 +26,7 @@ export interface ApiContext extends Omit<MetricSources, "data"> {
     Membership;
   readonly cluster: string;
   readonly keyValueLimits: KeyValueLimits;
-  /** Undefined if the size of the data has no limit. */
-  readonly dataLimit?: DataLimit | undefined;
+  readonly dataLimit: DataLimit;
   /** Addresses of servers that are not in the cluster's address book, or not yet. */
   readonly knownAddresses: ReadonlyMap<ServerId, Address>;
   /** Whether the kernel was configured with leaseReads. */

@@ -106,7 +106,8 @@ function list(context: ApiContext, request: ApiRequest): Answer<AnswerTo<Keys["l
     return malformed(`limit: ${limitText} is not a whole number from 1 to ${maxItems}`);
   }
   return Effect.map(stateFor(context, request), ({ sessions }) => {
-    const found = listKeys(sessions.machine, { prefix, after, limit: limit + 1 });
+    // A value may have to be unpacked, so those that will not fit are not even read.
+    const found = listKeys(sessions.machine, { prefix, after, limit: limit + 1, maxChars });
     const items: { key: string; value: string; revision: number }[] = [];
     let chars = 0;
     for (const [key, { value, revision }] of found.slice(0, limit)) {
@@ -124,8 +125,7 @@ function write(context: ApiContext, request: ApiRequest, command: unknown): Answ
   const { server, dataLimit, keyValueLimits } = context;
   const proposal = proposalOf(command, request.idempotencyKey, keyValueLimits);
   if (proposal instanceof Problem) return Effect.fail(proposal);
-  const proposed = dataLimit ? dataLimit.propose(server, proposal) : server.propose(proposal.text);
-  return Effect.flatMap(proposed, (response) => {
+  return Effect.flatMap(dataLimit.propose(server, proposal), (response) => {
     const outcome = writtenIn(response);
     return outcome instanceof Problem ? Effect.fail(outcome) : Effect.succeed(outcome);
   });

@@ -41,8 +41,7 @@ export class HttpMetrics {
 
 export interface MetricSources {
   readonly http: HttpMetrics;
-  /** Undefined if the size of the data has no limit. */
-  readonly data?: DataUsage | undefined;
+  readonly data: DataUsage;
   /** The disk space that the storage uses; null if it is not known. */
   readonly disk: () => DiskUsage | null;
   /** When the first certificate of this server expires, in milliseconds; null if it has none. */
@@ -54,11 +53,9 @@ export function serviceMetrics(context: MetricSources, ofServer = ""): string {
   // The server does not know the certificate for clients.
   addResources(out, context);
   context.http.addTo(out);
-  if (context.data) {
-    const { bytes, maxBytes } = context.data;
-    out.gauge("quorate_data_bytes", bytes, "The size of the keys and values");
-    out.gauge("quorate_data_limit_bytes", maxBytes, "The size beyond which writes are refused");
-  }
+  const { bytes, maxBytes } = context.data;
+  out.gauge("quorate_data_bytes", bytes, "The size of the keys and values");
+  out.gauge("quorate_data_limit_bytes", maxBytes, "The size beyond which writes are refused");
   const { rss, heapUsed } = process.memoryUsage();
   out.gauge("process_resident_memory_bytes", rss, "Resident memory");
   out.gauge("quorate_heap_used_bytes", heapUsed, "JavaScript's heap in use");

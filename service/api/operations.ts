@@ -108,7 +108,7 @@ const Status = Schema.Struct({
   snapshotIndex: Int,
   /** Bytes of the files of the log and of snapshots; absent if the server cannot tell. */
   disk: optional(Schema.Struct({ log: Int, snapshots: Int })),
-  /** The size of its keys and values, and its `maxDataBytes`; absent if it has no limit. */
+  /** The size of its keys and values, and their limit. A server of 0.10.0 may have none. */
   data: optional(Schema.Struct({ bytes: Int, maxBytes: Int })),
   configuration: Schema.Struct(configuration),
   /**

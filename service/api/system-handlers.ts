@@ -35,7 +35,7 @@ export const systemHandlers: Handlers<typeof operations.system> = {
       RunningServer<unknown, unknown>
     >;
     return Effect.map(Effect.zip(metrics, context.server.stale), ([text, state]) =>
-      serviceMetrics({ ...context, data: context.dataLimit?.usageIn(state) }, text),
+      serviceMetrics({ ...context, data: context.dataLimit.usageIn(state) }, text),
     );
   },
   page: () => Effect.succeed(clusterPage),

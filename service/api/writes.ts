@@ -7,6 +7,7 @@ import {
   type KeyValueLimits,
   validateCommand,
 } from "../machines/key-value-command.ts";
+import { narrowedJson } from "../machines/packed-text.ts";
 import type { AnswerTo, operations } from "./operations.ts";
 import { Problem, type ProblemCode } from "./problem.ts";
 
@@ -37,7 +38,7 @@ export function proposalOf(
   const error = validateCommand(given, limits);
   if (error !== null) return new Problem({ code: "malformed", detail: error });
   const command = given as KeyValueCommand;
-  const text = JSON.stringify(command);
+  const text = narrowedJson(JSON.stringify(command));
   if (idempotencyKey === undefined) return { text: bareCommand(text), command };
   const key = typeof idempotencyKey === "string" ? idempotencyKey : "";
   const parts = /^([1-9][0-9]{0,15})\.([1-9][0-9]{0,15})$/.exec(key);

@@ -20,6 +20,7 @@ import type { CommandOfClient } from "../../state-machine/session-command.ts";
 import { type Session, sessionOf, sessionsByUse } from "../../state-machine/session-table.ts";
 import { inheritSource } from "../../state-machine/source.ts";
 import type { ClusterResponse, ClusterState } from "./cluster.ts";
+import { narrowedJson } from "./packed-text.ts";
 
 const FORMAT = 1;
 
@@ -45,7 +46,9 @@ function isChecksumOf(text: string, checksum: number): boolean {
   const fields: object = Object(parsedJson(command));
   const names = Object.keys(fields);
   if (names.length > MAX_FIELDS) return false;
-  const commands = ordersOf(names).map((order) => JSON.stringify(fields, order));
+  const plain = ordersOf(names).map((order) => JSON.stringify(fields, order));
+  // The first attempt may have come to a leader whose release escapes nothing.
+  const commands = new Set([...plain, ...plain.map(narrowedJson)]).values();
   return commands.some((it) => crc32(sessionCommand(client, sequence, it)) === checksum);
 }
 

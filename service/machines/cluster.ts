@@ -13,6 +13,7 @@
  */
 
 import type { ServerId } from "../../kernel/index.ts";
+import { partsReaderOf, restoreBy } from "../../shell/replica/restore-in-parts.ts";
 import {
   type JsonLike,
   type SessionOptions,
@@ -24,6 +25,8 @@ import {
   withSessions,
 } from "../../state-machine/index.ts";
 import { inheritSource } from "../../state-machine/source.ts";
+import { Cursor } from "./cursor.ts";
+import { readSessionsInParts } from "./sessions-reader.ts";
 
 /** The addresses of a server. */
 export interface Address {
@@ -66,6 +69,8 @@ export function clusterMachine<S, R extends JsonLike<R>>(
   options: SessionOptions,
 ): StateMachine<ClusterState<S>, ClusterResponse<R>> {
   const sessions = withSessions(inner, options);
+  const readInner =
+    partsReaderOf(inner) ?? ((all: Iterable<string>) => inner.restore([...all].join("")));
   const parts = function* (state: ClusterState<S>): Generator<string> {
     // On a line of its own. Inside JSON, every quote of the rest would need another escape.
     yield `${JSON.stringify(bookOf(state.addresses))}\n`;
@@ -94,12 +99,13 @@ export function clusterMachine<S, R extends JsonLike<R>>(
     }),
     snapshot: (state) => [...parts(state)].join(""),
     snapshotParts: parts,
-    restore: (text) => {
-      const end = text.indexOf("\n");
-      if (end < 0) return fail("expected the address book in a line");
-      const addresses = readBook(text.slice(0, end));
-      return { addresses, sessions: sessions.restore(text.slice(end + 1)) };
-    },
+    restore: restoreBy((all) => {
+      const text = new Cursor(all);
+      const line = text.upTo("\n");
+      if (!line.endsWith("\n")) return fail("expected the address book in a line");
+      const addresses = readBook(line.slice(0, -1));
+      return { addresses, sessions: readSessionsInParts(text, options.maxSessions, readInner) };
+    }),
   };
   return inheritSource(machine, inner);
 }

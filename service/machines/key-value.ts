@@ -3,49 +3,20 @@
  * nearly everything with the old one. So it costs O(log n) for n keys, and the old state stays
  * valid.
  */
-import sorted from "sorted-btree";
-import {
-  type Applied,
-  continuedAbove,
-  differsAt,
-  SnapshotError,
-  type StateMachine,
-} from "../../state-machine/index.ts";
-import { sizeOf } from "./data-size.ts";
+import { restoreBy } from "../../shell/replica/restore-in-parts.ts";
+import { type Applied, continuedAbove, type StateMachine } from "../../state-machine/index.ts";
+import { Cursor } from "./cursor.ts";
+import { type Item, noItems } from "./items.ts";
 import {
   type KeyValueCommand,
   type KeyValueLimits,
   keyValueLimits,
   parseKeyValueCommand,
-  validateCommand,
 } from "./key-value-command.ts";
+import { type KeyValueState, partsOfKeys, readKeys } from "./key-value-snapshot.ts";
 
-/** The value of a key. `revision` is the revision of the machine at its last change. */
-export interface Item {
-  readonly value: string;
-  readonly revision: number;
-}
-
-/** The interface of a copy-on-write B+ tree. A clone shares its nodes with the original. */
-export interface Items {
-  readonly size: number;
-  get(key: string): Item | undefined;
-  /** All from `first` on, in the order of their keys. */
-  entries(first?: string): Iterable<[key: string, item: Item]>;
-  clone(): Items;
-  set(key: string, item: Item): boolean;
-  delete(key: string): boolean;
-}
-
-/** All keys. Ordered by UTF-16 code units. */
-export interface KeyValueState {
-  /** It rises by one with each change, and jumps at the restore of a backup. */
-  readonly revision: number;
-  /** It is never changed in place: a command changes a clone. */
-  readonly items: Items;
-  /** The size of all keys and values. Only a server with `maxDataBytes` counts it. */
-  readonly bytes?: number;
-}
+export type { Item, ItemInfo, Items } from "./items.ts";
+export type { KeyValueState };
 
 /**
  * The result of a command. `revision` is the key's revision after it, and `previous` the one before
@@ -66,18 +37,13 @@ export type KeyValueResponse =
 
 type Step = Applied<KeyValueState, KeyValueResponse>;
 
-/** Characters of keys and values in one part of a snapshot. */
-const PART_CHARS = 1 << 14;
-
-const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-
 /** The key-value machine. All servers must have the same `limits` for ever. */
 export function keyValueMachine(
   limits: Partial<KeyValueLimits> = {},
 ): StateMachine<KeyValueState, KeyValueResponse> {
   const allLimits = { ...keyValueLimits, ...limits };
   return {
-    initial: { revision: 0, items: new sorted.default([], compare) },
+    initial: { revision: 0, items: noItems() },
     isImmutable: true,
     apply: (state, text) => {
       const parsed = parseKeyValueCommand(text, allLimits);
@@ -85,81 +51,64 @@ export function keyValueMachine(
       return { state, response: { kind: "malformed", detail: parsed.fault } };
     },
     afterRestore: (state, floor) => ({ ...state, revision: continuedAbove(state.revision, floor) }),
-    snapshot: (state) => [...partsOf(state)].join(""),
-    snapshotParts: partsOf,
-    restore: (text) => readSnapshot(text, allLimits),
+    snapshot: (state) => [...partsOfKeys(state)].join(""),
+    snapshotParts: partsOfKeys,
+    restore: restoreBy((parts) => readKeys(new Cursor(parts), allLimits)),
   };
-}
-
-/** The key-value machine, whose states also have `bytes`. Snapshots do not contain that number. */
-export function sizedKeyValueMachine(): StateMachine<KeyValueState, KeyValueResponse> {
-  const machine = keyValueMachine();
-  return {
-    ...machine,
-    initial: withSize(machine.initial),
-    restore: (text) => withSize(machine.restore(text)),
-  };
-}
-
-function withSize(state: KeyValueState): KeyValueState {
-  let bytes = 0;
-  for (const [key, { value }] of state.items.entries()) bytes += sizeOf(key, value);
-  return { ...state, bytes };
 }
 
 function applyCommand(state: KeyValueState, command: KeyValueCommand): Step {
   const { key } = command;
-  const item = state.items.get(key);
-  const current = item?.revision ?? 0;
+  const current = state.items.infoOf(key)?.revision ?? 0;
   switch (command.op) {
-    case "get":
-      return { state, response: { kind: "value", value: item?.value ?? null, revision: current } };
+    case "get": {
+      const value = getKey(state, key)?.value ?? null;
+      return { state, response: { kind: "value", value, revision: current } };
+    }
     case "put":
-      return write(state, key, command.value, item);
+      return write(state, key, command.value, current);
     case "delete":
-      return write(state, key, undefined, item);
+      return write(state, key, undefined, current);
     case "compare-and-set": {
-      const detail = mismatch(command, item);
-      if (detail === null) return write(state, key, command.value, item);
+      const detail = mismatch(state, command, current);
+      if (detail === null) return write(state, key, command.value, current);
       return { state, response: { kind: "conflict", revision: current, detail } };
     }
     case "increment":
-      return increment(state, key, command.by, item);
+      return increment(state, key, command.by, getKey(state, key));
   }
 }
 
-/** Replaces the item `old` of `key`. Without a value, it deletes the key. */
+/** Sets `key`, whose revision is `previous`. Without a value, it deletes the key. */
 function write(
   state: KeyValueState,
   key: string,
   value: string | undefined,
-  old: Item | undefined,
+  previous: number,
 ): Step {
   const revision = state.revision + 1;
-  const previous = old?.revision ?? 0;
   const response = {
     kind: "done",
     revision: value === undefined ? 0 : revision,
     previous,
   } as const;
-  if (value === undefined && old === undefined) return { state, response };
+  if (value === undefined && previous === 0) return { state, response };
   const items = state.items.clone();
   if (value === undefined) items.delete(key);
   else items.set(key, { value, revision });
-  if (state.bytes === undefined) return { state: { revision, items }, response };
-  const bytes = state.bytes + sizeOf(key, value) - sizeOf(key, old?.value);
-  return { state: { revision, items, bytes }, response };
+  return { state: { revision, items }, response };
 }
 
 function mismatch(
+  state: KeyValueState,
   command: Extract<KeyValueCommand, { op: "compare-and-set" }>,
-  item: Item | undefined,
+  revision: number,
 ): string | null {
   if ("expectedRevision" in command) {
-    const revision = item?.revision ?? 0;
     if (revision === command.expectedRevision) return null;
     return `expected revision ${command.expectedRevision}, the key has ${revision}`;
   }
+  const item = getKey(state, command.key);
   if ((item?.value ?? null) === command.expected) return null;
   return item === undefined ? "the key is absent" : "the key holds another value";
 }
@@ -172,7 +121,7 @@ function increment(state: KeyValueState, key: string, by: number, item: Item | u
     const detail = before === null ? "the key holds no whole number" : "the sum is out of range";
     return { state, response: { kind: "conflict", revision: previous, detail } };
   }
-  const next = write(state, key, String(value), item).state;
+  const next = write(state, key, String(value), previous).state;
   return {
     state: next,
     response: { kind: "incremented", value, revision: next.revision, previous },
@@ -197,89 +146,23 @@ export interface ListOptions {
   readonly after?: string | undefined;
   /** The number of keys at most. */
   readonly limit: number;
+  /** The list ends with the key at which its keys and values exceed so many characters. */
+  readonly maxChars?: number;
 }
 
 /** Keys in order with their values, in O(log n + limit). */
 export function listKeys(
   state: KeyValueState,
-  { prefix, after, limit }: ListOptions,
+  { prefix, after, limit, maxChars = Infinity }: ListOptions,
 ): readonly (readonly [key: string, item: Item])[] {
   const found: (readonly [string, Item])[] = [];
   const start = after !== undefined && after > prefix ? after : prefix;
+  let chars = 0;
   for (const [key, item] of state.items.entries(start)) {
-    if (found.length >= limit || !key.startsWith(prefix)) break;
-    if (key !== after) found.push([key, item]);
+    if (found.length >= limit || chars > maxChars || !key.startsWith(prefix)) break;
+    if (key === after) continue;
+    found.push([key, item]);
+    chars += key.length + item.value.length;
   }
   return found;
-}
-
-/** The text of a snapshot, in parts of some thousand characters, or of one large item. */
-function* partsOf({ revision, items }: KeyValueState): Generator<string> {
-  yield `{"revision":${revision},"items":[`;
-  let rows: (readonly [key: string, value: string, revision: number])[] = [];
-  let chars = 0;
-  let separator = "";
-  for (const [key, item] of items.entries()) {
-    rows.push([key, item.value, item.revision]);
-    chars += key.length + item.value.length;
-    if (chars < PART_CHARS) continue;
-    yield separator + JSON.stringify(rows).slice(1, -1);
-    separator = ",";
-    rows = [];
-    chars = 0;
-  }
-  if (rows.length > 0) yield separator + JSON.stringify(rows).slice(1, -1);
-  yield "]}";
-}
-
-function fail(error: string): never {
-  throw new SnapshotError(`snapshot of keys: ${error}`);
-}
-
-function readSnapshot(text: string, limits: KeyValueLimits): KeyValueState {
-  let fields: { revision?: unknown; items?: unknown } | null;
-  try {
-    fields = JSON.parse(text);
-  } catch (error) {
-    return fail((error as Error).message);
-  }
-  const revision = fields?.revision;
-  if (!isWhole(revision, 0)) return fail("revision: expected a whole number from 0");
-  if (!Array.isArray(fields?.items)) return fail("items: expected a list");
-  const seen = new Set<number>();
-  let last: string | null = null;
-  const pairs = fields.items.map((item: unknown, at): [string, Item] => {
-    const [key, held] = readItem(item, `items[${at}]`, revision, limits);
-    if (last !== null && last >= key) fail(`items[${at}][0]: not behind the key before`);
-    if (seen.has(held.revision)) fail(`items[${at}][2]: revision ${held.revision} came before`);
-    seen.add(held.revision);
-    last = key;
-    return [key, held];
-  });
-  const state: KeyValueState = { revision, items: new sorted.default(pairs, compare) };
-  const at = differsAt(text, partsOf(state));
-  if (at >= 0) fail(`not the canonical text from character ${at}`);
-  return state;
-}
-
-function readItem(
-  item: unknown,
-  place: string,
-  newest: number,
-  limits: KeyValueLimits,
-): [string, Item] {
-  if (!Array.isArray(item) || item.length !== 3) {
-    return fail(`${place}: expected key, value and revision`);
-  }
-  const [key, value, revision] = item as unknown[];
-  const error = validateCommand({ op: "put", key, value }, limits);
-  if (error !== null) fail(`${place}: ${error}`);
-  if (!isWhole(revision, 1) || revision > newest) {
-    return fail(`${place}[2]: expected a whole number from 1 to ${newest}`);
-  }
-  return [key as string, { value: value as string, revision }];
-}
-
-function isWhole(value: unknown, min: number): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= min;
 }

@@ -178,6 +178,10 @@ export interface DriverOptions<S, R> {
   readonly disk?: MachineDisk<S>;
   readonly timing: Timing;
   readonly snapshots: SnapshotPolicy;
+  /** The bytes of heap that the state and the log must fit into. If absent, there is no limit. */
+  readonly heapLimit?: number;
+  /** The heap that a state takes, if its machine is immutable and counts that. */
+  readonly bytesInHeap?: ((state: S) => number) | undefined;
   /** How many requests may wait for an answer. More are refused as `overloaded`. */
   readonly maxRequests: number;
   /** The limit on the calls of the `CallQueue`. Without it, they count towards `maxRequests`. */

@@ -49,6 +49,10 @@ export interface SnapshotFacts {
   readonly applied: LogIndex | null;
   /** The characters of the applied commands in the log after `after`, up to `last`. */
   readonly chars: (after: LogIndex, last: LogIndex) => number;
+  /** About the bytes of heap that those entries take. */
+  readonly heapBytes: (after: LogIndex, last: LogIndex) => number;
+  /** The bytes of heap that the whole log may take. */
+  readonly room: number;
   /** The size of the latest snapshot with an image at which the log has begun; 0 if unknown. */
   readonly imageBytes: number;
   /** Only a snapshot for a peer has an image, so the others cost next to nothing. */
@@ -90,11 +94,13 @@ export function nextSnapshotAction(policy: SnapshotPolicy, facts: SnapshotFacts)
   // A diverged replica needs its log to recover. A received snapshot may be ahead of the machine.
   if (applied === null || applied < base) return WAIT;
   const isRequested = facts.requested > base;
+  // A full log is kept for no follower. One that still lags then gets the new snapshot.
+  const isFull = facts.heapBytes(base, applied) >= facts.room;
 
   if (pending !== null) {
     if (!pending.isStored) return WAIT;
     const compact: SnapshotAction = { kind: "compact", index: pending.index };
-    if (isRequested || facts.isImageNeeded || pending.isForPeer) return compact;
+    if (isRequested || facts.isImageNeeded || pending.isForPeer || isFull) return compact;
     // The snapshot was already due in an earlier run, so compact at once. If each run waited anew
     // for trailing entries, a server with short runs would never compact.
     if (isDueAt(policy, facts, Math.min(facts.lastAtStart, applied))) return compact;
@@ -107,7 +113,7 @@ export function nextSnapshotAction(policy: SnapshotPolicy, facts: SnapshotFacts)
 
   if (facts.isImageNeeded) return { kind: "take", index: applied, isForPeer: true };
   // A snapshot that waited long for a follower would be stale when the log begins at it.
-  const isDue = isDueAt(policy, facts, slowestFollower(policy, facts, applied));
+  const isDue = isFull || isDueAt(policy, facts, slowestFollower(policy, facts, applied));
   if (isRequested || (isDue && mayRetry(policy, facts, applied))) {
     return { kind: "take", index: applied, isForPeer: false };
   }
@@ -122,6 +128,8 @@ function isInUse(facts: SnapshotFacts, index: LogIndex): boolean {
 /** Whether the log up to `index` is worth a snapshot. */
 function isDueAt(policy: SnapshotPolicy, facts: SnapshotFacts, index: LogIndex): boolean {
   if (index <= facts.base) return false;
+  // The other half is for followers, and for the writes that come while the snapshot is stored.
+  if (facts.heapBytes(facts.base, index) >= facts.room / 2) return true;
   const chars = facts.chars(facts.base, index);
   const cost = facts.canSkipImage ? 0 : facts.imageBytes;
   if (chars >= Math.max(policy.maxLogChars, cost)) return true;

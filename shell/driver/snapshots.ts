@@ -3,8 +3,6 @@ import * as Effect from "effect/Effect";
 import {
   baseIndex,
   configurationAt,
-  entriesBetween,
-  type Log,
   type LogIndex,
   type ServerId,
   type Snapshot,
@@ -15,6 +13,7 @@ import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 import { MachineFailed, type RequestError, Stopped } from "../interfaces/server.ts";
 import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
 import type { Boot, DriverIo, SnapshotInput } from "./driver-io.ts";
+import { charsOf, heapBytesOf, LogSums } from "./log-sums.ts";
 import { type Answer, refused } from "./requests.ts";
 import {
   type FailedSnapshot,
@@ -33,6 +32,8 @@ export interface SnapshotsHost extends Pick<DriverIo, "snapshotFiles"> {
   readonly hears: (peer: ServerId) => boolean;
   readonly count: (name: string) => void;
   readonly policy: SnapshotPolicy;
+  /** The bytes of heap that the log may take, given the size of the last image. */
+  readonly roomForLog: (imageBytes: number) => number;
   readonly canSkipImage: boolean;
   /** Whether `peer` may get an image of the machine now. If absent, every peer may. */
   readonly mayServe?: (peer: ServerId) => boolean;
@@ -60,7 +61,8 @@ export class Snapshots {
   #refused: Extract<SnapshotInput, { kind: "snapshot-refused" }> | null = null;
   readonly #throttle = new LogThrottle();
   readonly #host: SnapshotsHost;
-  readonly #chars = new LogChars();
+  readonly #chars = new LogSums(charsOf);
+  readonly #heapBytes = new LogSums(heapBytesOf);
   readonly #lastAtStart: LogIndex;
   readonly #arriving: LogIndex[] = [];
   #durableBase: Snapshot;
@@ -210,7 +212,10 @@ export class Snapshots {
   #facts(applied: LogIndex | null): SnapshotFacts {
     const { log, role } = this.#host.state();
     const base = baseIndex(log);
-    if (applied !== null) this.#chars.follow(log, applied);
+    if (applied !== null) {
+      this.#chars.follow(log, applied);
+      this.#heapBytes.follow(log, applied);
+    }
     // A snapshot from a leader has overtaken the pending one, which is no longer needed.
     if (this.#pending?.isStored && this.#pending.index < base) this.#pending = null;
     if (role.kind !== "leader") this.#isImageNeeded = false;
@@ -221,6 +226,8 @@ export class Snapshots {
       lastAtStart: this.#lastAtStart,
       applied,
       chars: this.#chars.between,
+      heapBytes: this.#heapBytes.between,
+      room: this.#host.roomForLog(this.#imageBytes),
       imageBytes: this.#imageBytes,
       canSkipImage: this.#host.canSkipImage,
       files: this.#files,
@@ -316,37 +323,4 @@ export class Snapshots {
 
 function alarmOf(failure: string): Diagnosis {
   return { code: "no-snapshot", message: `must keep its whole log: ${failure}` };
-}
-
-/** The characters of the commands in any range of the applied log, from prefix sums. */
-export class LogChars {
-  #base: LogIndex = 0;
-  /** The running total at each entry from `#base` on. */
-  #sums: number[] = [0];
-
-  /** Follows `log` up to `applied`. Applied entries never change, so each is read once. */
-  follow(log: Log, applied: LogIndex): void {
-    const base = baseIndex(log);
-    if (base > this.#base) {
-      const kept = this.#sums.slice(base - this.#base);
-      this.#sums = kept.length > 0 ? kept : [0];
-      this.#base = base;
-    }
-    const next = base + this.#sums.length;
-    if (next > applied) return;
-    let sum = this.#sumAt(next - 1);
-    for (const { payload } of entriesBetween(log, next, applied)) {
-      if (payload.kind === "command") sum += payload.command.length;
-      this.#sums.push(sum);
-    }
-  }
-
-  readonly between = (after: LogIndex, last: LogIndex): number =>
-    this.#sumAt(last) - this.#sumAt(after);
-
-  #sumAt(index: LogIndex): number {
-    const sum = this.#sums[index - this.#base];
-    if (sum === undefined) throw new Error(`entry ${index} is not in the applied log`);
-    return sum;
-  }
 }

@@ -5,6 +5,7 @@
  * line may also have the notes of `snapshot-notes.ts`, and the names of `initial-fields.ts`.
  */
 
+import { isUtf8 } from "node:buffer";
 import type { LogIndex, Snapshot } from "../../kernel/index.ts";
 import { SnapshotError, type StateMachine } from "../../state-machine/index.ts";
 import {
@@ -17,12 +18,17 @@ import { checksumOf } from "../interfaces/checksum.ts";
 import { haltText, type Restored, versionShortfall } from "../outcomes/apply-entry.ts";
 import { emptyLedger, isLedger, type Ledger } from "../outcomes/ledger.ts";
 import { numbersOf, sessionsOf } from "../outcomes/sessions.ts";
+import { partsReaderOf } from "./restore-in-parts.ts";
 import { notesOf } from "./snapshot-notes.ts";
 
 const MARK = 0xff;
 /** What has become of the mark in a snapshot that was once stored or sent as text. */
 const REPLACED = Buffer.from("\ufffdquorate-state/");
 const NEWLINE = 0x0a;
+/** How the snapshot of a machine with sessions begins. */
+const SESSIONS = Buffer.from('{"maxSessions":');
+/** Small enough for V8's young generation, which frees such parts at once. */
+const PART_BYTES = 1 << 15;
 
 /** What the first line says in the snapshot of a machine on disk. */
 export interface ImageInfo {
@@ -117,20 +123,43 @@ export function restorerOf<S, R>(
   const { ledger, image, notes, fields: recorded, start } = splitPreamble(data);
   if (image) throw new SnapshotError("it is of a stored machine, not one in memory");
   assertVersion(versionOf(machine), ledger);
-  const text = textOf(data.subarray(start));
+  const body = data.subarray(start);
+  const restore = callOfRestore(machine, body);
   // A `restore` such as `JSON.parse` would take the table of sessions for its state.
   const lacksSessions = machine.hasSessions !== null && !machine.hasSessions;
-  if (ledger.judge?.hasSessions && lacksSessions && text.startsWith('{"maxSessions":')) {
+  if (
+    ledger.judge?.hasSessions &&
+    lacksSessions &&
+    SESSIONS.equals(body.subarray(0, SESSIONS.length))
+  ) {
     throw new SnapshotError("it was written for a machine with sessions, and this one has none");
   }
   return (form) => {
-    const written = machine.restore(text);
+    const written = restore();
     const bare = form ? written : withNewFields(machine, written, recorded);
     const state = notesOf(machine)?.read(bare, notes) ?? bare;
     const fields = fieldsToRecord(machine, state, recorded);
     const hasOthers = fields.length > initialFieldsOf(machine).length;
     return { index: lastIndex, term: lastTerm, state, ledger, ...(hasOthers && { fields }) };
   };
+}
+
+/** Throws `SnapshotError` at once if `body` is no text. */
+function callOfRestore<S, R>(machine: StateMachine<S, R>, body: Uint8Array): () => S {
+  const read = partsReaderOf(machine);
+  if (read !== undefined && isUtf8(body)) return () => read(partsOfText(body));
+  const text = textOf(body);
+  return () => machine.restore(text);
+}
+
+function* partsOfText(utf8: Uint8Array): Generator<string> {
+  const bytes = Buffer.from(utf8.buffer, utf8.byteOffset, utf8.length);
+  for (let at = 0, end = 0; at < bytes.length; at = end) {
+    end = at + PART_BYTES;
+    // The later bytes of a character begin with the bits 10.
+    while ((bytes[end] ?? 0) >> 6 === 0b10) end++;
+    yield bytes.toString("utf8", at, end);
+  }
 }
 
 function parsed(line: string): Preamble {

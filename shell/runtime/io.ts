@@ -66,6 +66,18 @@ function beginSnapshot<S, R>(
   });
 }
 
+/** Reads the file once, so that damage is an error of this store, and not one of a transfer. */
+const openChecked = Effect.fnUntraced(function* (store: Store, snapshot: Snapshot) {
+  const source = yield* Effect.acquireRelease(
+    onStore(() => store.openSnapshot(snapshot)),
+    (it) => Effect.promise(async () => it[Symbol.asyncDispose]()),
+  );
+  yield* onStore(async (signal) => {
+    for await (const _ of source.read(0)) signal.throwIfAborted();
+  });
+  return source;
+});
+
 /** Each I/O operation runs in a fiber, but for a write to the log. */
 export function driverIoOf<S, R>(
   runtime: Runtime<S, R>,
@@ -77,20 +89,16 @@ export function driverIoOf<S, R>(
   const logRarely = throttled(log);
   const reads = new PeerReads();
   const transferFailures = new Map<ServerId, string>();
-  const sendWhole = (message: InstallSnapshotRequest): Effect.Effect<void, TransportError | null> =>
-    reads
-      .track(
-        message.to,
-        onStore(() => store.readSnapshot(message.snapshot)),
-      )
-      .pipe(
-        // An older snapshot may be deleted by now. The one that the log begins at must be good.
-        Effect.tapError((error) =>
-          driver().status.snapshotIndex === message.snapshot.lastIndex ? fail(error) : Effect.void,
-        ),
-        Effect.mapError(() => null),
-        Effect.flatMap((data) => link.sendSnapshot(message, sourceOfBytes(data))),
-      );
+  const sendFile = Effect.fnUntraced(function* (message: InstallSnapshotRequest) {
+    const source = yield* reads.track(message.to, openChecked(store, message.snapshot)).pipe(
+      // An older snapshot may be deleted by now. The one that the log begins at must be good.
+      Effect.tapError((error) =>
+        driver().status.snapshotIndex === message.snapshot.lastIndex ? fail(error) : Effect.void,
+      ),
+      Effect.mapError(() => null),
+    );
+    yield* link.sendSnapshot(message, source);
+  }, Effect.scoped);
   return {
     log,
     snapshotFiles: store.snapshotFiles,
@@ -116,7 +124,7 @@ export function driverIoOf<S, R>(
     saveSnapshot: (snapshot, parts, preamble) =>
       beginSnapshot(runtime, store, snapshot, new SnapshotEncoder(parts, preamble)),
     sendSnapshot: (message) => {
-      const sent = stored?.send(link, message, reads) ?? sendWhole(message);
+      const sent = stored?.send(link, message, reads) ?? sendFile(message);
       const ended = (error: TransportError | null | "sent"): void => {
         const [{ to }, { lastIndex }] = [message, message.snapshot];
         if (error === "sent") {

@@ -60,6 +60,7 @@ export function monotonicMs(clock: Clock.Clock): number {
 export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   driver: () => Driver<S, R>,
   log: LogFunction,
+  heapPerSnapshotByte: number,
 ): Effect.fn.Return<Runtime<S, R>, never, Scope.Scope> {
   const scope = yield* Scope.fork(yield* Effect.scope);
   const clock = yield* Clock.Clock;
@@ -101,7 +102,7 @@ export const makeRuntime = Effect.fnUntraced(function* <S, R>(
   };
   const ended = Effect.suspend(() => (closing === null ? Effect.void : Fiber.join(closing)));
   const shutDown = Effect.andThen(stop({ message: "the server was shut down" }), ended);
-  const snapshotSize = new SnapshotSize(log);
+  const snapshotSize = new SnapshotSize(log, heapPerSnapshotByte);
   const parts = { driver, scope, inbox, failed, writes: new Durations(), snapshotSize };
   return { ...parts, offer, fork, run, whenStored, whenSettled, fail, shutDown };
 });

@@ -66,6 +66,7 @@ export function serverOf<S, R>(
     subscribe: (options) => subscriptions.open(options),
     onDemoted: (listener) => driver.onDemoted(listener),
     whileRead: (use) => readBy(() => use((it) => driver.pin(it))),
+    pace: (parts) => driver.pace(parts),
     fields: () => driver.machineFields,
     checksRoundTrip: driver.checksRoundTrip,
     snapshotFailed: (error) => driver.snapshotFailed(error),

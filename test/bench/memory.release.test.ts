@@ -5,15 +5,16 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { floodTrial } from "../../bench/memory/flood.ts";
 import { memoryTrial } from "../../bench/memory/trial.ts";
-import { HEAP_PER_SNAPSHOT_BYTE } from "../../shell/metrics/snapshot-size.ts";
+import { HEAP_PER_DATA_BYTE, roomForData } from "../../shell/metrics/heap-rule.ts";
 import { freePort } from "../tools/free-port.ts";
+import { MAIN } from "../tools/server-command.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 
 function memoryByTheManual(dataBytes: number): number {
   const page = readFileSync(join(ROOT, "docs/operating.md"), "utf8");
   const [, base, times] = /Give each server (\d+) MiB, plus (\d+) times/.exec(page) ?? [];
-  expect(Number(times)).toBe(2 * HEAP_PER_SNAPSHOT_BYTE);
+  expect(Number(times)).toBe(2 * HEAP_PER_DATA_BYTE);
   return Number(base) * 2 ** 20 + Number(times) * dataBytes;
 }
 
@@ -25,8 +26,7 @@ it.each([1, 10])(
     const memoryBytes = memoryByTheManual(dataBytes);
     const port = await freePort();
     const ports = [0, 1, 2, 1000, 1001, 1002, 3].map((offset) => port + offset);
-    const main = join(ROOT, "cli/main.ts");
-    const options = { main, dataBytes, valueBytes: 100_000, memoryBytes, ports };
+    const options = { main: MAIN, dataBytes, valueChars: 100_000, memoryBytes, ports };
     for await (const { name, live, resident, warnings, hasLongestLog } of memoryTrial(options)) {
       expect(live, name).toBeGreaterThan(dataBytes);
       expect(resident, name).toBeLessThan(memoryBytes);
@@ -37,14 +37,14 @@ it.each([1, 10])(
   },
 );
 
-it("servers with the manual's memory survive 64 clients that write ten times their limit", async () => {
-  const [dataBytes, valueBytes, port] = [10e6, 100_000, await freePort()];
-  const memoryBytes = memoryByTheManual(dataBytes);
+it("servers survive 64 clients that write ten times their default limit", async () => {
+  const [memoryBytes, valueChars, port] = [384 * 2 ** 20, 100_000, await freePort()];
+  const dataBytes = roomForData(memoryBytes / 2);
   const ports = [0, 1, 2, 1000, 1001, 1002].map((offset) => port + offset);
-  const options = { main: join(ROOT, "cli/main.ts"), dataBytes, valueBytes, memoryBytes, ports };
+  const options = { main: MAIN, dataBytes, valueChars, memoryBytes, ports };
   const { keys, refusals, data, resident } = await floodTrial(options);
-  expect(keys.length + refusals.length).toBe(1000);
-  expect(data).toBeGreaterThan(dataBytes - 2 * valueBytes);
+  expect(keys.length + refusals.length).toBe(Math.ceil((10 * dataBytes) / valueChars));
+  expect(data).toBeGreaterThan(dataBytes - 2 * valueChars);
   expect(data).toBeLessThanOrEqual(dataBytes);
   expect(resident).toBeLessThan(memoryBytes);
 });

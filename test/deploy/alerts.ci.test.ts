@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { Service } from "../../service/service.ts";
-import { HEAP_PER_SNAPSHOT_BYTE } from "../../shell/metrics/snapshot-size.ts";
+import { HEAP_PER_DATA_BYTE, HEAP_PER_SNAPSHOT_BYTE } from "../../shell/metrics/heap-rule.ts";
 import { cleanUp, clientOf, freeAddress, runStoppable } from "../service/in-process.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { until } from "../tools/until.ts";
@@ -156,6 +156,13 @@ function expiringIn(days: number): Scrape[] {
 const heapShare = (share: number): number =>
   share * (real.healthy[seriesOf("quorate_heap_limit_bytes", "n1")] as number);
 
+/** Embedded servers, whose snapshots have the `share` of the size that their heaps allow. */
+function ofProgram(share: number): Scrape[] {
+  return changed(/heap_snapshot/, () => heapShare(share / HEAP_PER_SNAPSHOT_BYTE)).map((scrape) =>
+    Object.fromEntries(Object.entries(scrape).filter(([it]) => !it.includes("quorate_data_"))),
+  );
+}
+
 const FAULTS: readonly [fault: string, alert: string, scrapes: () => Scrape[]][] = [
   ["a stopped server", "ServerDown", () => minutes(3, { ...real.missing, ...down("n3") })],
   ["a pod without an address", "MemberMissing", () => minutes(10, real.missing)],
@@ -182,8 +189,9 @@ const FAULTS: readonly [fault: string, alert: string, scrapes: () => Scrape[]][]
   [
     "a snapshot of which a server warns",
     "HeapTooSmall",
-    () => changed(/heap_snapshot/, () => heapShare(1.01 / HEAP_PER_SNAPSHOT_BYTE)),
+    () => changed(/heap_snapshot/, () => heapShare(1.01 / HEAP_PER_DATA_BYTE)),
   ],
+  ["such a snapshot in a program's server", "HeapTooSmall", () => ofProgram(1.01)],
   ["a certificate with 13 days left", "CertificateExpires", () => expiringIn(13)],
   [
     "a snapshot that keeps failing",
@@ -199,8 +207,9 @@ const HEALTHY: readonly [what: string, scrapes: () => Scrape[]][] = [
   ["a heap full of garbage", () => changed(/heap_used/, () => heapShare(0.9))],
   [
     "the largest snapshot that the manual allows",
-    () => changed(/heap_snapshot/, () => heapShare(0.99 / HEAP_PER_SNAPSHOT_BYTE)),
+    () => changed(/heap_snapshot/, () => heapShare(0.99 / HEAP_PER_DATA_BYTE)),
   ],
+  ["the same in a program's server", () => ofProgram(0.99)],
   ["a certificate with 15 days left", () => expiringIn(15)],
 ];
 

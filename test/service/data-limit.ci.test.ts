@@ -166,6 +166,6 @@ it.each([
     Number(
       pattern.exec(readFileSync(new URL(`../../deploy/${file}`, import.meta.url), "utf8"))?.[1],
     );
-  const needed = 2 ** 29 + 30 * numberIn(settings, /max_?data_?bytes\D+(\d+)/i);
+  const needed = 2 ** 28 + 10 * numberIn(settings, /max_?data_?bytes\D+(\d+)/i);
   expect(needed).toBeLessThanOrEqual(2 ** 30 * numberIn(unit, gibibytes));
 });

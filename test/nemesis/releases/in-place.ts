@@ -1,33 +1,21 @@
-/** The key-value machine as JavaScript programmers write one: `apply` changes a `Map` in place. */
-import {
-  type Item,
-  type Items,
-  type KeyValueState,
-  keyValueMachine,
-} from "../../../service/machines/key-value.ts";
+/** The key-value machine as JavaScript programmers write one: `apply` changes its state in place. */
+import { type KeyValueState, keyValueMachine } from "../../../service/machines/key-value.ts";
 import { snapshotParts } from "../../../state-machine/index.ts";
 
 /** A snapshot begins with these parts, so that a server needs several turns to reach the keys. */
 const PADDING: readonly string[] = Array(32).fill(" ".repeat(1 << 16));
 
-function onMap({ revision, items: given }: KeyValueState): KeyValueState {
-  const map = new Map<string, Item>(given.entries());
-  const items: Items = {
-    get size() {
-      return map.size;
-    },
-    get: (key) => map.get(key),
-    // Lazy, so the parts of a snapshot show every command that comes while they are read.
-    *entries(first = "") {
-      for (const key of [...map.keys()].sort()) {
-        const item = map.get(key);
-        if (item !== undefined && key >= first) yield [key, item];
-      }
-    },
-    clone: () => items,
-    set: (key, item) => map.size < map.set(key, item).size,
-    delete: (key) => map.delete(key),
+function inPlace({ revision, items: given }: KeyValueState): KeyValueState {
+  const items = given.clone();
+  const entries = items.entries.bind(items);
+  // Lazy, so the parts of a snapshot show every command that comes while they are read.
+  items.entries = function* (first) {
+    for (const [key] of [...entries(first)]) {
+      const item = items.get(key);
+      if (item !== undefined) yield [key, item];
+    }
   };
+  items.clone = () => items;
   return { revision, items };
 }
 
@@ -42,8 +30,8 @@ export function inPlaceMachine(): ReturnType<typeof keyValueMachine> {
     isImmutable: false,
     snapshot: (state) => [...parts(state)].join(""),
     snapshotParts: parts,
-    initial: onMap(keys.initial),
-    restore: (text) => onMap(keys.restore(text)),
+    initial: inPlace(keys.initial),
+    restore: (text) => inPlace(keys.restore(text)),
     apply: (state, text, index) => {
       const { state: next, response } = keys.apply(state, text, index);
       return { state: Object.assign(state, next), response };

@@ -5,10 +5,9 @@ import { expect, it } from "vitest";
 import { DataLimit } from "../../../service/api/data-limit.ts";
 import { serviceMachine } from "../../../service/machine.ts";
 import { bareCommand } from "../../../service/machines/cluster.ts";
-import { sizedKeyValueMachine } from "../../../service/machines/key-value.ts";
 import type { KeyValueCommand } from "../../../service/machines/key-value-command.ts";
 
-const machine = serviceMachine(sizedKeyValueMachine());
+const machine = serviceMachine();
 
 /** A leader that applies its log only when it is told to. */
 function leaderWith(maxBytes: number) {

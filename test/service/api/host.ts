@@ -6,6 +6,7 @@ import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import * as Stream from "effect/Stream";
 import type { Configuration } from "../../../kernel/index.ts";
+import { DataLimit } from "../../../service/api/data-limit.ts";
 import type { ApiContext } from "../../../service/api/handler.ts";
 import { type ApiOptions, type ServedApi, serveApi } from "../../../service/api/server.ts";
 import { clusterMachine } from "../../../service/machines/cluster.ts";
@@ -31,8 +32,9 @@ export type HostOptions = Partial<Omit<ApiOptions, "server">>;
 export async function host(server: ApiServer, options: HostOptions = {}): Promise<Hosted> {
   const scope = await Effect.runPromise(Scope.make());
   const listen = { host: "127.0.0.1", port: 0 };
+  const dataLimit = new DataLimit(200_000_000, () => {});
   const api = await Effect.runPromise(
-    serveApi({ server, listen, ...options }).pipe(Scope.provide(scope)),
+    serveApi({ server, listen, dataLimit, ...options }).pipe(Scope.provide(scope)),
   );
   return { server, api, close: () => Effect.runPromise(Scope.close(scope, Exit.void)) };
 }
@@ -110,6 +112,7 @@ export function stub({
     whyNot,
     subscribe: () => ({ next: async () => null, close: () => {} }),
     whileRead: () => never,
+    pace: (parts) => parts,
     fields: () => undefined,
     checksRoundTrip: false,
     snapshotFailed() {},

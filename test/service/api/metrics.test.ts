@@ -26,7 +26,8 @@ function scrape(sources: Sources = {}) {
   const server = { status: Effect.succeed(status), counters: Effect.succeed(counters) };
   const resources = { disk: () => disk, expiry: () => 1_900_000_000_000 };
   const ofServer = Effect.runSync(metricsOf(server, undefined, writes, resources));
-  const text = serviceMetrics({ http, disk: () => disk, expiry: () => expiry }, ofServer);
+  const data = { bytes: 0, maxBytes: 1000 };
+  const text = serviceMetrics({ http, data, disk: () => disk, expiry: () => expiry }, ofServer);
   const families = readExposition(text);
   /** The values of a metric, by their labels. */
   const values = (name: string) =>

@@ -32,9 +32,12 @@ async function crowded(propose = committing().server.propose) {
       Effect.promise(() => new Promise<void>((it) => commits.push(it))),
       propose(command),
     );
-  const { status } = committing().server;
+  const { status, read } = committing().server;
   const peers = { ask: () => Effect.never, serve() {} };
-  const { api, close } = await host(stub({ propose: held, status }), { peers, handoverMs: 10 });
+  const { api, close } = await host(stub({ propose: held, status, read }), {
+    peers,
+    handoverMs: 10,
+  });
   onTestFinished(close);
   const arrived = vi.spyOn(LargeWrites.prototype, "run");
   const statuses: unknown[] = [];

@@ -23,6 +23,7 @@ const settings: fc.Arbitrary<Setting> = fc.record({
       maxLogChars: between(100, 3_000),
     }),
   ),
+  room: fc.constant(Infinity),
   commandChars: fc.constantFrom(1, 50, 200),
   imageEntries: between(6, 60),
   canSkipImage: fc.boolean(),

@@ -26,6 +26,8 @@ export type Fault = "crash" | "failed-save" | "stray-snapshot" | "broken-transfe
 /** One entry is written in each tick, so ticks and entries are one unit. */
 export interface Setting {
   readonly policy: SnapshotPolicy;
+  /** The bytes of heap for the log. */
+  readonly room: number;
   readonly commandChars: number;
   /** The size of an image, in entries as they travel. */
   readonly imageEntries: number;
@@ -144,6 +146,7 @@ export class World {
       compact: (index: number) => {
         this.#log = compactTo(this.#log, index);
       },
+      roomForLog: () => this.#setting.room,
       hears: () => this.#isHeard,
       log() {},
       count() {},

@@ -17,6 +17,7 @@ function writing() {
       makeRuntime(
         () => driver,
         () => {},
+        1,
       ),
       scope,
     ),

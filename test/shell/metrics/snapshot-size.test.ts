@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { startServer } from "../../../shell/index.ts";
-import { HEAP_PER_SNAPSHOT_BYTE } from "../../../shell/metrics/snapshot-size.ts";
+import { HEAP_PER_SNAPSHOT_BYTE } from "../../../shell/metrics/heap-rule.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
