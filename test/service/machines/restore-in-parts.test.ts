@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { noConfiguration } from "../../../kernel/index.ts";
 import { serviceMachine } from "../../../service/machine.ts";
-import { addressCommand } from "../../../service/machines/cluster.ts";
+import { addressCommand, clusterMachine } from "../../../service/machines/cluster.ts";
 import { partsReaderOf } from "../../../shell/replica/restore-in-parts.ts";
 import { restored } from "../../../shell/replica/snapshot-contents.ts";
 import { openSession, SnapshotError, sessionCommand } from "../../../state-machine/index.ts";
@@ -46,6 +46,21 @@ it("a snapshot gives the same state wherever it is cut", async () => {
     expect(machine.snapshot(read(cut(whole, sizes)))).toBe(whole);
   });
   await fc.assert(property, { seed: SEED, numRuns: 200 });
+});
+
+it("a machine that needs its whole text gets it back, with any escapes", async () => {
+  const same = (it: string) => it;
+  const apply = (state: string) => ({ state, response: null });
+  const outer = clusterMachine(
+    { initial: "", apply, snapshot: same, restore: same },
+    { maxSessions: 1 },
+  );
+  const property = fc.property(text, lengths, (own, sizes) => {
+    const sessions = { ...outer.initial.sessions, machine: `${own}\ud800${own}` };
+    const parts = cut(outer.snapshot({ ...outer.initial, sessions }), sizes);
+    expect(partsReaderOf(outer)!(parts).sessions.machine).toBe(sessions.machine);
+  });
+  await fc.assert(property, { seed: SEED, numRuns: 100 });
 });
 
 it("a snapshot that ends early, or that text follows, is refused", async () => {
