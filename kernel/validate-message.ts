@@ -83,7 +83,7 @@ function validateFields(value: Fields): string | null {
   return null;
 }
 
-/** The two most common messages are checked by name: a lookup in `TYPES` is several times slower. */
+/** The two most common messages are checked by name, which is much faster than by `TYPES`. */
 function isWholeAcceptance(value: Fields): boolean {
   if (value["kind"] !== "append-entries-accepted") return false;
   return hasEnvelope(value) && isCount(value["matchIndex"]) && hasOnly(value, 5);
