@@ -19,6 +19,8 @@ import { CheckpointError } from "../model-checker/search/checkpoint.ts";
 import { VERSION } from "../shell/version.ts";
 import { EXIT, exitCodesHelp, UsageError } from "./common/exit-codes.ts";
 import { endWhenOutputFails, setExitCode } from "./common/process-exit.ts";
+import { CHECKERS } from "./supervisor/checkers.ts";
+import { isTooLarge, reportTooLarge } from "./supervisor/full-heap.ts";
 
 type Subcommand = readonly [
   about: string,
@@ -186,6 +188,7 @@ function reportFailure(error: unknown, args: readonly string[]): number {
     process.stderr.write(`${prefix}: ${printableMessage(error.message)}\n`);
     return EXIT.usage;
   }
+  if (CHECKERS.includes(args[0] ?? "") && isTooLarge(error)) return reportTooLarge(args, error);
   const what = printableMessage(
     error instanceof Error ? (error.stack ?? error.message) : String(error),
   );

@@ -42,10 +42,10 @@ const IN_SPIN: readonly Workload[] = [
 ];
 const MODELS: readonly Workload[] = ["ABD", "Viewstamped", "lease", "OR-set", "outbox"];
 
-/** Makes a command print the cost of all its threads, with start-up, as its last line. */
+/** Makes a checker, but not its supervisor, print the cost of all its threads as its last line. */
 const REPORTER = `
   import { isMainThread } from "node:worker_threads";
-  if (isMainThread) process.on("exit", () => {
+  if (isMainThread && process.env.QUORATE_SUPERVISOR) process.on("exit", () => {
     const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
     const seconds = (userCPUTime + systemCPUTime) / 1e6;
     console.log(JSON.stringify({ verdict: "exhausted", seconds, megabytes: maxRSS / 1024 }));

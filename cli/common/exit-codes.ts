@@ -64,6 +64,7 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
     0: "the trace replays exactly and violates nothing",
     1: "the trace replays exactly and shows its violation",
     2: "bad usage or input, or a trace that does not replay exactly",
+    3: "stopped at the limit of memory",
   },
   explore: { 0: "a signal ended it, or the page was written" },
   scopes: { 0: "they were printed" },

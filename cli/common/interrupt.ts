@@ -9,8 +9,11 @@ export interface Interruption {
   readonly dispose: () => void;
 }
 
-/** Launchers (npx, tsx) forward a Ctrl-C that the terminal has sent already. It counts once. */
-const ECHO_MILLISECONDS = 500;
+/**
+ * Launchers (npx, tsx) and our supervisor forward a Ctrl-C that the terminal has sent already. It
+ * counts once.
+ */
+export const ECHO_MILLISECONDS = 500;
 
 /** Listens for SIGINT and SIGTERM until one has come: then they have their usual effect again. */
 export function onInterruption(): Interruption {
@@ -19,14 +22,16 @@ export function onInterruption(): Interruption {
   const stop = (signal: NodeJS.Signals): void => {
     if (exitCode !== null) return;
     exitCode = signal === "SIGINT" ? EXIT.interrupted : EXIT.terminated;
-    setTimeout(dispose, ECHO_MILLISECONDS).unref();
+    setTimeout(stopListening, ECHO_MILLISECONDS).unref();
     controller.abort();
   };
-  const dispose = (): void => {
+  const stopListening = (): void => {
     process.off("SIGINT", stop);
     process.off("SIGTERM", stop);
   };
   process.on("SIGINT", stop);
   process.on("SIGTERM", stop);
+  // After a signal the timer does that: the echo must not end a process that prints its report.
+  const dispose = (): void => (exitCode === null ? stopListening() : undefined);
   return { signal: controller.signal, exitCode: () => exitCode, dispose };
 }

@@ -4,6 +4,7 @@ import { printableMessage } from "../../lib/text/printable.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { ownCommand } from "../common/own-command.ts";
 import { duration } from "../common/progress.ts";
+import { OWN_SUPERVISION } from "../supervisor/supervised.ts";
 import { Crash, type Outcome, outcome, type Part, type Printed } from "./part.ts";
 import { longestFirst } from "./plan.ts";
 import { installedVersion } from "./subject.ts";
@@ -76,7 +77,7 @@ function quorate<Data>(args: readonly string[], signal: AbortSignal): Promise<Pr
     const child = execFile(
       process.execPath,
       words,
-      { maxBuffer: MAX_OUTPUT_BYTES },
+      { maxBuffer: MAX_OUTPUT_BYTES, env: { ...process.env, ...OWN_SUPERVISION } },
       (e, out, err) => {
         signal.removeEventListener("abort", kill);
         // A refusal with a report, such as of a construct that the prover lacks, decides nothing.

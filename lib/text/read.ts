@@ -1,16 +1,13 @@
 /** Reads a user's text as a whole, up to a limit of size. */
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import { getHeapStatistics } from "node:v8";
 import { decodeText, TextError } from "./decode.ts";
 
 const MIB = 2 ** 20;
-/** A parsed history takes many times its size, and Node aborts when its heap is full. */
-const HEAP_MIB = getHeapStatistics().heap_size_limit / MIB;
 
 /** The limits that `cli/README.md` states. */
 export const MAX_BYTES = {
-  history: Math.min(256, Math.floor(HEAP_MIB / 16)) * MIB,
+  history: 256 * MIB,
   other: 16 * MIB,
 };
 

@@ -160,7 +160,11 @@ export function moduleOf(text: string): string {
 }
 
 /** To preload: standard error as a terminal, so that progress is shown. */
-export const TERMINAL = moduleOf("process.stderr.isTTY = true");
+export const TERMINAL = moduleOf(`
+  import { Socket } from "node:net";
+  // A checker replaces process.stderr after this module has run.
+  Object.defineProperty(Socket.prototype, "isTTY", { get() { return this === process.stderr; } });
+`);
 
 /** A path in the folder of the test file; with text, the file exists. */
 export function file(name: string, text?: string): string {

@@ -248,7 +248,7 @@ class Exploration {
   private *pause(): Generator<void> {
     yield;
     this.report();
-    this.isHeapFull = this.temporal !== null && isHeapNearlyFull();
+    this.isHeapFull = isHeapNearlyFull();
     this.nextTurn = this.seconds() + TURN_SECONDS;
   }
 
