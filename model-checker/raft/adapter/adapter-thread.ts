@@ -50,13 +50,15 @@ child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
   const lines = chunk.split("\n");
   lines[0] = partial + lines[0];
   partial = lines.pop() as string;
+  // Only the first line can be longer than a chunk.
+  if ((lines[0] ?? partial).length > MAX_LINE) {
+    relay({ ended: `printed a line longer than the limit of ${MAX_LINE} characters` });
+    return kill();
+  }
   for (const line of lines) {
     if (++unasked > MAX_UNASKED) return kill();
     relay(line);
   }
-  if (partial.length <= MAX_LINE) return;
-  relay({ ended: `printed a line of more than ${MAX_LINE} characters` });
-  kill();
 });
 // A broken pipe means that the process has ended, which `close` reports.
 child.stdin.on("error", () => {});

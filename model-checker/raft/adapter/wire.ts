@@ -128,15 +128,28 @@ export function excerpt(text: string): string {
   return text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED)}...` : text;
 }
 
-/** @throws AdapterError unless `line` is a JSON object. `place` names the line. */
+/** The checker recurses into messages, so deeper ones could overflow its stack. */
+const MAX_DEPTH = 500;
+
+/** @throws AdapterError unless `line` is a JSON object within the limit. `place` names the line. */
 export function parseObject(line: string, place: string): Readonly<Record<string, unknown>> {
+  let value: unknown;
   try {
-    const value: unknown = JSON.parse(line);
-    if (typeof value === "object" && value !== null && !Array.isArray(value)) return { ...value };
+    value = JSON.parse(line);
   } catch {
     // Reported below, like any other line that is no object.
   }
-  throw new AdapterError(`${place} is not a JSON object: ${excerpt(line)}`);
+  if (typeof value !== "object" || value === null || Array.isArray(value))
+    throw new AdapterError(`${place} is not a JSON object: ${excerpt(line)}`);
+  // Each level takes two characters.
+  if (line.length > 2 * MAX_DEPTH && isDeeperThan(MAX_DEPTH, value))
+    throw new AdapterError(`${place} is nested deeper than the limit of ${MAX_DEPTH} levels`);
+  return { ...value };
+}
+
+function isDeeperThan(levels: number, value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  return levels === 0 || Object.values(value).some((it) => isDeeperThan(levels - 1, it));
 }
 
 /** A strict decoder: a misspelt optional field would silently turn a check off. */

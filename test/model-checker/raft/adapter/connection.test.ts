@@ -10,6 +10,11 @@ const REPLY = { id: 1, view: BLANK, sent: [], digest: "d" };
 const echo = (value: object): string => `echo '${JSON.stringify(value)}'`;
 const greets = `${echo(GREETING)}; read line`;
 const replies = (changes: object): string => `${greets}; ${echo({ ...REPLY, ...changes })}; cat`;
+/** A reply of so many levels, of which four are the reply, `sent`, its item and the message. */
+const nested = (levels: number): object => {
+  const list: unknown = JSON.parse("[".repeat(levels - 4) + "]".repeat(levels - 4));
+  return { sent: [{ to: "n2", message: { kind: "a", list } }] };
+};
 
 function askTwice(command: string, seconds = 600): Promise<Reply> {
   return withAdapter(command, seconds, (adapter) => {
@@ -38,6 +43,12 @@ describe.skipIf(process.platform === "win32")("the connection to an adapter", ()
     ["replies twice", `${greets}; ${echo(REPLY)}; ${echo(REPLY)}; cat`, 'the reply with "id":2'],
     ["leaves out the digest", replies({ digest: undefined }), 'the reply has no "digest"'],
     ["misspells a field", replies({ view: { ...BLANK, snapshots: {} } }), '["view"]["snapshots"]'],
+    ["nests too deeply", replies(nested(501)), "nested deeper than the limit of 500 levels"],
+    [
+      "prints a line that is one character too long",
+      `${greets}; printf '%${2 ** 24 + 1}s\\n' x; cat`,
+      "a line longer than the limit of 16777216 characters",
+    ],
     [
       "sends a 64-bit integer",
       replies({ sent: [{ to: "n2", message: { kind: "a", ids: [2 ** 60] } }] }),
@@ -47,6 +58,12 @@ describe.skipIf(process.platform === "win32")("the connection to an adapter", ()
     const error = await askTwice(command).catch((it: unknown) => it);
     expect(error).toBeInstanceOf(AdapterError);
     expect((error as Error).message).toContain(message);
+  });
+
+  it("takes a reply at the limit of nesting", async () => {
+    const first = echo({ ...REPLY, ...nested(500) });
+    const reply = await askTwice(`${greets}; ${first}; read line; ${echo({ id: 2, panic: "x" })}`);
+    expect(reply).toMatchObject(nested(500));
   });
 
   it("gives up on an adapter that hangs", async () => {
