@@ -1,6 +1,7 @@
 /** The linearizability check. Partitions are checked independently (P-compositionality). */
 
 import type { Explained } from "./blind-spots.ts";
+import { deciderOf } from "./decider.ts";
 import { assertKnownMembers } from "./derived-models.ts";
 import { explain, type Failure } from "./explain.ts";
 import type { History, Model } from "./model.ts";
@@ -230,7 +231,7 @@ class CheckRun<State, Input, Output> {
     limit: number,
   ): Generator<LinearizabilityProgress, boolean | null, undefined> {
     const model = this.#model;
-    const search = new Search(model, timelineOf(model, history));
+    const search = deciderOf(model, history);
     const before = this.steps;
     let verdict: boolean | null = null;
     while (verdict === null && search.steps < limit) {

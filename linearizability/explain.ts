@@ -4,8 +4,12 @@
  * the weaker history is still not linearizable, that response is not part of the contradiction.
  */
 import { interchangeable } from "./data.ts";
+import { deciderOf } from "./decider.ts";
 import { type History, type Model, type Operation, unknown } from "./model.ts";
-import { Search, type Start } from "./search.ts";
+import { coreOfItems } from "./queue-core.ts";
+import type { QueueHistory } from "./queue-items.ts";
+import { QueueSweep } from "./queue-sweep.ts";
+import { type Decider, Search, type Start } from "./search.ts";
 import { timelineOf } from "./timeline.ts";
 
 /** Why a history is not linearizable. All operations are on one object. */
@@ -19,10 +23,16 @@ export interface Failure<State, Input, Output> {
   readonly prefix: History<Input, Output>;
   /**
    * Operations of the prefix whose responses contradict one another, by invocation, even if all
-   * the others may have taken effect at any time after their invocations, or never.
+   * the others may have taken effect at any time after their invocations, or never. But see
+   * `window` and `isByItems`.
    */
   readonly core: History<Input, Output>;
-  /** Whether every operation of the core is needed; false if a limit ended the shrinking. */
+  /**
+   * Whether the core has all answered operations on a few items of a queue with distinct values.
+   * They contradict one another, provided that the other dequeues took the items that they name.
+   */
+  readonly isByItems: boolean;
+  /** Whether every operation, or item, of the core is needed; false if a limit ended the shrinking. */
   readonly isMinimal: boolean;
   /** The last response of the prefix: the first that cannot be linearized. */
   readonly unexplained: Operation<Input, Output>;
@@ -44,7 +54,7 @@ export interface Violation<State, Input, Output> {
   readonly partition: string | undefined;
   /** All operations on the object, in any order. */
   readonly history: History<Input, Output>;
-  readonly search: Search<State, Input, Output>;
+  readonly search: Decider<State, Input, Output>;
   readonly shouldStop: () => boolean;
 }
 
@@ -60,6 +70,8 @@ const WINDOW_BUDGET = { steps: 500_000, times: 2 };
 /** A prefix with more responses is cut to a window at its end, if possible. */
 const LONG_PREFIX = 256;
 const WINDOWS = [48, 64, 96, 128, 192];
+/** The prefix of a queue with distinct values and more responses is shrunk by items. */
+const LONG_QUEUE_PREFIX = 32;
 /** The most configurations that a window may begin with. */
 const MAX_STARTS = 8;
 
@@ -75,20 +87,27 @@ export function* explain<State, Input, Output>(
   const unexplained = prefix.find(({ response }) => response?.at === last);
   if (unexplained === undefined) throw new Error("what has no responses is linearizable");
   const before = prefixUntil(history, times.findLast((time) => time !== last) ?? -Infinity);
-  const longest = yield* budget.decide(new Search(model, timelineOf(model, before)));
+  const answer = yield* budget.decide(deciderOf(model, before));
+  const longest = answer?.isLinearizable === true ? answer.search.best() : null;
+  const found = { partition, prefix, unexplained, longest };
+  if (violation.search instanceof QueueSweep && times.length > LONG_QUEUE_PREFIX) {
+    const operations = prefix as unknown as QueueHistory;
+    const end = unexplained as unknown as QueueHistory[number];
+    const { core, isMinimal } = yield* coreOfItems(operations, end, violation.shouldStop);
+    return {
+      ...found,
+      core: core as unknown as typeof prefix,
+      isMinimal,
+      isByItems: true,
+      window: null,
+    };
+  }
   const window = yield* windowOf(model, prefix, budget);
   const all = prefix.filter(({ response }) => response !== null);
   const { core, isMinimal } =
     window === null ? { core: all, isMinimal: false } : yield* minimalCore(model, window, budget);
-  return {
-    partition,
-    prefix,
-    core,
-    isMinimal,
-    unexplained,
-    longest: longest?.isLinearizable === true ? longest.search.best() : null,
-    window: window === null ? null : describeWindow(model, window),
-  };
+  const described = window === null ? null : describeWindow(model, window);
+  return { ...found, core, isMinimal, isByItems: false, window: described };
 }
 
 function describeWindow<State, Input, Output>(
@@ -101,9 +120,9 @@ function describeWindow<State, Input, Output>(
   return { after, states, isExhaustive };
 }
 
-interface SearchResult<State, Input, Output> {
+interface SearchResult<Searched> {
   readonly isLinearizable: boolean;
-  readonly search: Search<State, Input, Output>;
+  readonly search: Searched;
 }
 
 /** Runs the searches of the shrinker within a shared step budget. */
@@ -118,16 +137,18 @@ class SearchBudget<State, Input, Output> {
 
   constructor({ search, shouldStop }: Violation<State, Input, Output>) {
     this.searchSteps = search.steps;
+    // A sweep takes linear time, and few are needed.
+    const steps = search instanceof QueueSweep ? Infinity : search.steps;
     this.#shouldStop = shouldStop;
-    this.#maxPerSearch = Math.max(SEARCH_BUDGET.steps, SEARCH_BUDGET.times * search.steps);
-    this.#left = Math.max(TOTAL_BUDGET.steps, TOTAL_BUDGET.times * search.steps);
+    this.#maxPerSearch = Math.max(SEARCH_BUDGET.steps, SEARCH_BUDGET.times * steps);
+    this.#left = Math.max(TOTAL_BUDGET.steps, TOTAL_BUDGET.times * steps);
   }
 
   /** The result of `search`; null if it exceeds its budget. */
-  *decide(
-    search: Search<State, Input, Output>,
+  *decide<Searched extends Decider<State, Input, Output>>(
+    search: Searched,
     atMost = this.#maxPerSearch,
-  ): Generator<void, SearchResult<State, Input, Output> | null, undefined> {
+  ): Generator<void, SearchResult<Searched> | null, undefined> {
     const most = Math.min(atMost, this.#left);
     let isLinearizable = search.failsPreCheck() ? false : null;
     while (isLinearizable === null && search.steps < most && !this.#shouldStop()) {
@@ -179,7 +200,7 @@ function* shortestPrefix<State, Input, Output>(
   for (let stride = 1, isGalloping = true; low < high;) {
     const middle = isGalloping ? Math.min(low + stride - 1, high - 1) : (low + high) >> 1;
     const prefix = prefixUntil(history, times[middle] ?? 0);
-    const answer = yield* budget.decide(new Search(model, timelineOf(model, prefix)));
+    const answer = yield* budget.decide(deciderOf(model, prefix));
     if (answer?.isLinearizable === false) {
       shortest = prefix;
       high = middle;
@@ -283,9 +304,9 @@ function* isRefuted<State, Input, Output>(
   budget: SearchBudget<State, Input, Output>,
 ): Generator<void, boolean, undefined> {
   for (const { left, state } of starts) {
-    const from = { ...model, initial: state };
+    const from = state === model.initial ? model : { ...model, initial: state };
     const others = operations.filter((_, place) => left.has(place));
-    const answer = yield* budget.decide(new Search(from, timelineOf(from, others)));
+    const answer = yield* budget.decide(deciderOf(from, others));
     if (answer?.isLinearizable !== false) return false;
   }
   return true;

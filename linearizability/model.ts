@@ -42,13 +42,18 @@ export interface Model<State, Input, Output> {
    * Lookahead to the next read-only operation to respond, `input` with `output`. Returns
    * `deadState` if no sequence of the operations that `hasOther` finds makes that output legal.
    * Otherwise returns `state`, or one that is equivalent up to that response. Without this pruning,
-   * the search tries every order of the writes whose order a later read reveals.
+   * the search tries every order of the writes whose order a later read reveals. `among` only makes
+   * `hasOther` faster: it must accept each input that passes `test`, and be the same function in
+   * every call.
    */
   readonly lookahead?: (
     state: State,
     input: Input,
     output: Output,
-    hasOther: (test: (input: Input, output: Output | Unknown) => boolean) => boolean,
+    hasOther: (
+      test: (input: Input, output: Output | Unknown) => boolean,
+      among?: (input: Input) => boolean,
+    ) => boolean,
   ) => State | DeadState;
   /** Whether states are the same; by default, by content, with the order of Sets and Maps. */
   readonly equal?: (a: State, b: State) => boolean;

@@ -87,6 +87,45 @@ export type KeyValueInput = { readonly key: string } & (
 export interface KeyValueState {
   readonly value: Data | undefined;
   readonly hash: number;
+  /** What the lookahead has found out. It does not count for equality. */
+  readonly compared?: Comparison;
+}
+
+/**
+ * Whether `value` is the start of the answer `text`. Appended values share their memory, but to
+ * compare one makes a whole copy of it. So an append compares only its own part.
+ */
+interface Comparison {
+  readonly value: string;
+  readonly text: string;
+  readonly isStart: boolean;
+}
+
+/** A derived model may have copied the comparison into a state with another value. */
+function comparisonIn({ value, compared }: KeyValueState): Comparison | undefined {
+  return compared?.value === value ? compared : undefined;
+}
+
+function comparedWith(state: KeyValueState, text: Data): KeyValueState {
+  const { value, hash } = state;
+  if (typeof value !== "string" || typeof text !== "string") return { value, hash };
+  if (comparisonIn(state)?.text === text) return state;
+  return { value, hash, compared: { value, text, isStart: text.startsWith(value) } };
+}
+
+function appended(state: KeyValueState, before: string, more: string): KeyValueState {
+  const [value, hash] = [before + more, hashText(more, state.hash)];
+  const known = comparisonIn(state);
+  if (known === undefined) return { value, hash };
+  const isStart = known.isStart && known.text.startsWith(more, before.length);
+  return { value, hash, compared: { value, text: known.text, isStart } };
+}
+
+function isSameValue(a: KeyValueState, b: KeyValueState): boolean {
+  const [one, other] = [comparisonIn(a), comparisonIn(b)];
+  if (!one?.isStart || !other?.isStart || one.text !== other.text)
+    return sameData(a.value, b.value);
+  return one.value.length === other.value.length;
 }
 
 const unread: KeyValueState = { value: undefined, hash: 0 };
@@ -97,21 +136,24 @@ function begins(start: Data | undefined, output: Data | Unknown, at = 0): boolea
 
 type Lookahead = NonNullable<Model<KeyValueState, KeyValueInput, Data>["lookahead"]>;
 
+const isPut = ({ kind }: KeyValueInput): boolean => kind === "put";
+const isGet = ({ kind }: KeyValueInput): boolean => kind === "get";
+
 /** A read reveals all appends since the last put, and their order. */
-const keyValueLookahead: Lookahead = (state, { kind }, output, hasOther) => {
-  if (kind !== "get") return state;
-  const { value } = state;
-  if (sameData(value, output)) return state;
+const keyValueLookahead: Lookahead = (given, { kind }, output, hasOther) => {
+  const { value } = given;
+  if (kind !== "get" || sameData(value, output)) return given;
+  const state = comparedWith(given, output);
   const isNext = (other: KeyValueInput): boolean =>
     other.kind === "append" && begins(other.value, output, (value as string).length);
-  if (begins(value, output) && hasOther(isNext)) return state;
+  if (state.compared?.isStart && hasOther(isNext)) return state;
   const canReplace = (other: KeyValueInput): boolean =>
     other.kind === "put" && (sameData(other.value, output) || begins(other.value, output));
-  if (!hasOther(canReplace)) return deadState;
+  if (!hasOther(canReplace, isPut)) return deadState;
   if (typeof value !== "string") return state;
   const reads = ({ kind }: KeyValueInput, answer: Data | Unknown): boolean =>
     kind === "get" && begins(value, answer);
-  return hasOther(reads) ? state : unread;
+  return hasOther(reads, isGet) ? state : unread;
 };
 
 /** A map from keys to values, each key an object of its own. */
@@ -120,7 +162,7 @@ export const keyValue: Model<KeyValueState, KeyValueInput, Data> = {
   initial: { value: "", hash: hashText("") },
   partition: byKey,
   isReadOnly: ({ kind }) => kind === "get",
-  equal: (a, b) => a === b || (a.hash === b.hash && sameData(a.value, b.value)),
+  equal: (a, b) => a === b || (a.hash === b.hash && isSameValue(a, b)),
   hash: ({ hash }) => hash,
   lookahead: keyValueLookahead,
   stateAfter: (input, output) => {
@@ -130,11 +172,11 @@ export const keyValue: Model<KeyValueState, KeyValueInput, Data> = {
   },
   step: (state, input, output) => {
     if (input.kind === "put") return [{ value: input.value, hash: hashData(input.value) }];
-    const { value, hash } = state;
+    const { value } = state;
     if (input.kind === "get") return allows(output, value) ? [state] : [];
     if (value === undefined) return [state];
     if (typeof value !== "string") return [];
-    return [{ value: value + input.value, hash: hashText(input.value, hash) }];
+    return [appended(state, value, input.value)];
   },
 };
 

@@ -18,6 +18,7 @@ import {
   unknown,
 } from "./model.ts";
 import { failsPreCheck } from "./pre-check.ts";
+import { Subset } from "./subset.ts";
 import type { Timeline } from "./timeline.ts";
 import { Visited } from "./visited.ts";
 
@@ -48,14 +49,35 @@ export interface Start<State> {
  */
 const PRE_CHECK_AFTER = 64;
 
+/** If the next read is more responses away, the lookahead uses an index of the operations. */
+const FAR_READ = 16;
+
 /** Level, hash, slots, and a small state. */
 const BYTES_PER_CONFIGURATION = 96;
 
+/** A resumable decision on one partition. */
+export interface Decider<State, Input, Output> {
+  /** A measure of the work so far. */
+  readonly steps: number;
+  /** This many of the earliest responses can be linearized. */
+  readonly reached: number;
+  /** The number of operations. */
+  readonly length: number;
+  /** An estimate for the visited configurations. */
+  readonly memoryBytes: number;
+  /** Continues up to `steps` steps in total. Returns the verdict, or null if still undecided. */
+  run(steps: number): boolean | null;
+  /** Whether a quick test refutes the history. */
+  failsPreCheck(): boolean;
+  /** The longest order found: of all operations with a response, if the verdict is true. */
+  best(): { readonly order: readonly Operation<Input, Output>[]; readonly state: State };
+}
+
 /** A resumable search. */
-export class Search<State, Input, Output> {
-  /** A measure of work: operations tried or examined by the lookahead, and masks. */
+export class Search<State, Input, Output> implements Decider<State, Input, Output> {
+  /** Operations tried or examined by the lookahead, and masks. */
   steps = 0;
-  /** The highest level reached: this many of the earliest responses can be linearized. */
+  /** The highest level reached. */
   reached = 0;
   readonly #model: Model<State, Input, Output>;
   readonly #timeline: Timeline<Input, Output>;
@@ -70,6 +92,7 @@ export class Search<State, Input, Output> {
   /** Which pending operations are linearized. */
   readonly #isTaken: Uint8Array;
   readonly #mask: Int32Array;
+  readonly #subsets = new WeakMap<(input: Input) => boolean, Subset<Input, Output>>();
   readonly #stack: Frame<State>[] = [];
   #state: State;
   #level = 0;
@@ -120,12 +143,10 @@ export class Search<State, Input, Output> {
     return this.#timeline.operations.length;
   }
 
-  /** An estimate. */
   get memoryBytes(): number {
     return this.#visited.size * (BYTES_PER_CONFIGURATION + 4 * this.#mask.length);
   }
 
-  /** Continues up to `steps` steps in total. Returns the verdict, or null if still undecided. */
   run(steps: number): boolean | null {
     while (this.#level < this.#timeline.completed) {
       if (this.steps >= steps) return null;
@@ -146,7 +167,6 @@ export class Search<State, Input, Output> {
     return failsPreCheck(this.#model, this.#timeline, most);
   }
 
-  /** The longest order found: of all operations with a response, where the search succeeded. */
   best(): { readonly order: readonly Operation<Input, Output>[]; readonly state: State } {
     const { operations } = this.#timeline;
     const order = this.#best.map((number) => operations[number] as Operation<Input, Output>);
@@ -270,8 +290,8 @@ export class Search<State, Input, Output> {
     const { input, response } = operations[read] as Operation<Input, Output>;
     if (response === null || response.output === unknown) return this.#state;
     const end = respondedAt[read] as number;
-    return lookahead(this.#state, input, response.output, (test) =>
-      this.#hasOther(read, end, test),
+    return lookahead(this.#state, input, response.output, (test, among) =>
+      this.#hasOther(read, end, test, among),
     );
   }
 
@@ -280,6 +300,7 @@ export class Search<State, Input, Output> {
     read: number,
     end: number,
     test: (input: Input, output: Output | Unknown) => boolean,
+    among: ((input: Input) => boolean) | undefined,
   ): boolean {
     const { operations, completed, invokedAt } = this.#timeline;
     const passes = (operation: number): boolean => {
@@ -287,12 +308,17 @@ export class Search<State, Input, Output> {
       const { input, response } = operations[operation] as Operation<Input, Output>;
       return operation !== read && test(input, response === null ? unknown : response.output);
     };
-    for (
-      let operation = this.#next[this.#head] as number;
-      operation !== this.#head && (invokedAt[operation] as number) < end;
-      operation = this.#next[operation] as number
-    ) {
-      if (passes(operation)) return true;
+    if (among !== undefined && read - this.#level > FAR_READ) {
+      const isOther = (it: number): boolean => this.#isTaken[it] === 0 && passes(it);
+      if (this.#subset(among).some(this.#level, end, isOther)) return true;
+    } else {
+      for (
+        let operation = this.#next[this.#head] as number;
+        operation !== this.#head && (invokedAt[operation] as number) < end;
+        operation = this.#next[operation] as number
+      ) {
+        if (passes(operation)) return true;
+      }
     }
     for (
       let operation = completed;
@@ -302,6 +328,12 @@ export class Search<State, Input, Output> {
       if (this.#isTaken[operation] === 0 && passes(operation)) return true;
     }
     return false;
+  }
+
+  #subset(among: (input: Input) => boolean): Subset<Input, Output> {
+    const subset = this.#subsets.get(among) ?? new Subset(this.#timeline, among);
+    this.#subsets.set(among, subset);
+    return subset;
   }
 
   #undo(): void {

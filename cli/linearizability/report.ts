@@ -129,7 +129,7 @@ function failureLines(
 
 /** The assumptions about operations outside the core. Empty if there are none. */
 function contextOf(
-  { core, prefix, unexplained, window }: Violated,
+  { core, prefix, unexplained, window, isByItems }: Violated,
   state: (it: unknown) => string,
 ): string {
   const count = prefix.length - core.length;
@@ -145,6 +145,12 @@ function contextOf(
     );
   }
   if (prefix.length === core.length) return "";
+  if (isByItems) {
+    return (
+      `The ${others} ${end} cannot resolve the contradiction: each is about another item, ` +
+      "has found the queue empty, or has no response and may have taken effect or not."
+    );
+  }
   return (
     `The contradiction remains whether or not the ${others} ${end} took effect, ` +
     "at any time after invocation."
@@ -241,11 +247,12 @@ export function jsonOf(run: LinearizabilityRun): object {
 }
 
 function failureJson({ showState }: NamedModel<unknown, unknown>, failure: Violated): object {
-  const { partition, core, prefix, unexplained, longest, isMinimal, window } = failure;
+  const { partition, core, prefix, unexplained, longest, isMinimal, isByItems, window } = failure;
   return {
     key: partition ?? null,
     core: core.map(operationJson),
     isMinimal,
+    isByItems,
     unexplained: operationJson(unexplained),
     longest:
       longest === null

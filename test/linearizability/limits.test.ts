@@ -14,10 +14,13 @@ import {
 
 type QueueOperation = Operation<QueueInput, number | null>;
 
-/** Concurrent enqueues, and two dequeues of what one of them put there: every order is tried. */
+/**
+ * Concurrent enqueues, and two dequeues of what one of them put there. Every order is tried,
+ * because another value is repeated.
+ */
 function hard(key: string, size: number): readonly QueueOperation[] {
   const enqueues = Array.from({ length: size }, (_, at): QueueOperation => {
-    const input: QueueInput = { kind: "enqueue", key, value: at };
+    const input: QueueInput = { kind: "enqueue", key, value: Math.min(at, size - 2) };
     return { process: `p${at}`, input, invoked: 0, response: { at: 10, output: null } };
   });
   const dequeues = [11, 13].map((invoked): QueueOperation => {
