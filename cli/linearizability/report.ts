@@ -146,10 +146,10 @@ function contextOf(
   }
   if (prefix.length === core.length) return "";
   if (isByItems) {
-    return (
-      `The ${others} ${end} cannot resolve the contradiction: each is about another item, ` +
-      "has found the queue empty, or has no response and may have taken effect or not."
-    );
+    const { length } = prefix.filter((it) => !it.response && callOf(it).invoke.f === "dequeue");
+    const open = `, even if ${counted(length, "dequeue")} without a response by then took any item`;
+    const why = "as the values are distinct";
+    return `The ${others} ${end} cannot resolve the contradiction, ${why}${length ? open : ""}.`;
   }
   return (
     `The contradiction remains whether or not the ${others} ${end} took effect, ` +

@@ -48,6 +48,22 @@ describe("linearizability", () => {
     expect(await reportOf(args)).toMatchSnapshot();
   });
 
+  it("explains a long queue's violation by the items that were taken out of order", async () => {
+    const call = (f: string, value: number): readonly object[] => [
+      { process: 0, type: "invoke", f, value: f === "enqueue" ? value : null },
+      { process: 0, type: "ok", value },
+    ];
+    const values = Array.from({ length: 40 }, (_, n) => n);
+    const history = lines(
+      ...values.flatMap((it) => call("enqueue", it)),
+      ...values.slice(0, 37).flatMap((it) => call("dequeue", it)),
+      { process: 1, type: "invoke", f: "dequeue" },
+      ...call("dequeue", 39),
+    );
+    const args = ["linearizability", file("queue.jsonl", history), "--model", "queue"];
+    expect(await reportOf(args)).toMatchSnapshot();
+  });
+
   it("keeps to ASCII where the locale does", async () => {
     const args = ["linearizability", file("ascii.jsonl", bad), ...keyValue];
     const { stdout } = await quorate(args, { env: { LC_ALL: "C" } });

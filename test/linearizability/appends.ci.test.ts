@@ -6,6 +6,7 @@ import {
   type Data,
   hashText,
   type KeyValueInput,
+  type KeyValueState,
   keyValue,
   type Operation,
 } from "../../linearizability/index.ts";
@@ -68,10 +69,9 @@ it("a search without the lookahead gives the same verdicts where reads are rare"
 });
 
 it("a derived model may copy a state and change its value", () => {
-  const step: typeof keyValue.step = (state, input, output) =>
-    input.kind === "put"
-      ? [{ ...state, value: input.value, hash: hashText(`${input.value}`) }]
-      : keyValue.step(state, input, output);
-  const history = carriedOut([append("a"), put("b"), append("c"), append("d"), GET], 0, () => 0);
-  expect(checkLinearizability({ ...keyValue, step }, history).verdict).toBe("linearizable");
+  const ahead = (state: KeyValueState) => keyValue.lookahead?.(state, GET, "bc", () => true);
+  const other = ahead({ value: "a", hash: hashText("a") }) as KeyValueState;
+  expect(other.compared).toMatchObject({ isStart: false });
+  const copy = { ...other, value: "b", hash: hashText("b") };
+  expect(ahead(copy)).toMatchObject({ compared: { isStart: true } });
 });

@@ -9,8 +9,10 @@ import {
   type Operation,
   type QueueInput,
   queue,
+  register,
   unknown,
 } from "../../linearizability/index.ts";
+import { longHistory } from "./long.ts";
 
 type QueueOperation = Operation<QueueInput, number | null>;
 
@@ -60,6 +62,13 @@ describe("limits", () => {
     const result = checkLinearizability(queue, hard("x", 12), { shouldStop });
     expect(result).toMatchObject({ verdict: "unknown", reason: "stopped" });
     expect(result.steps).toBeLessThan(5 * 5000);
+  });
+
+  it("are not reached by a register's unanswered writes that nobody has read", () => {
+    const history = longHistory({ operations: 3000, clients: 5, lost: 300, values: 1e9 });
+    expect(checkLinearizability(register, history, { maxSteps: 300_000 }).verdict).toBe(
+      "linearizable",
+    );
   });
 
   it("are far from what is needed here", () => {
