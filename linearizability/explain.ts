@@ -32,7 +32,7 @@ export interface Failure<State, Input, Output> {
    * They contradict one another, provided that the other dequeues took the items that they name.
    */
   readonly isByItems: boolean;
-  /** Whether every operation, or item, of the core is needed; false if a limit ended the shrinking. */
+  /** Whether the core needs each operation, or item; false if a limit ended the shrinking. */
   readonly isMinimal: boolean;
   /** The last response of the prefix: the first that cannot be linearized. */
   readonly unexplained: Operation<Input, Output>;

@@ -105,11 +105,11 @@ describe("linearizability", () => {
   it("is interrupted: exit code 130, with what was found so far", async () => {
     const path = file("interrupted.jsonl", endless);
     const args = ["linearizability", path, "--model", "queue"];
-    // The signal comes once the check listens for it, and from the process itself.
+    // The signal comes once the check listens for it, and goes through its supervisor.
     const preload = moduleOf(`
       const on = process.on.bind(process);
-      process.on = (event, listener) => {
-        if (event === "SIGTERM") setImmediate(() => process.kill(process.pid, "SIGINT"));
+      if (process.env.QUORATE_SUPERVISOR) process.on = (event, listener) => {
+        if (event === "SIGTERM") setImmediate(() => process.kill(process.ppid, "SIGINT"));
         return on(event, listener);
       };
     `);
