@@ -162,6 +162,7 @@ export function moduleOf(text: string): string {
 /** To preload: standard error as a terminal, so that progress is shown. */
 export const TERMINAL = moduleOf(`
   import { Socket } from "node:net";
+  import "node:tty";
   // A checker replaces process.stderr after this module has run.
   Object.defineProperty(Socket.prototype, "isTTY", { get() { return this === process.stderr; } });
 `);
