@@ -9,15 +9,20 @@ import {
   type Operation,
   type QueueInput,
   queue,
+  register,
   unknown,
 } from "../../linearizability/index.ts";
+import { longHistory } from "./long.ts";
 
 type QueueOperation = Operation<QueueInput, number | null>;
 
-/** Concurrent enqueues, and two dequeues of what one of them put there: every order is tried. */
+/**
+ * Concurrent enqueues, and two dequeues of what one of them put there. Every order is tried,
+ * because another value is repeated.
+ */
 function hard(key: string, size: number): readonly QueueOperation[] {
   const enqueues = Array.from({ length: size }, (_, at): QueueOperation => {
-    const input: QueueInput = { kind: "enqueue", key, value: at };
+    const input: QueueInput = { kind: "enqueue", key, value: Math.min(at, size - 2) };
     return { process: `p${at}`, input, invoked: 0, response: { at: 10, output: null } };
   });
   const dequeues = [11, 13].map((invoked): QueueOperation => {
@@ -57,6 +62,13 @@ describe("limits", () => {
     const result = checkLinearizability(queue, hard("x", 12), { shouldStop });
     expect(result).toMatchObject({ verdict: "unknown", reason: "stopped" });
     expect(result.steps).toBeLessThan(5 * 5000);
+  });
+
+  it("are not reached by a register's unanswered writes that nobody has read", () => {
+    const history = longHistory({ operations: 3000, clients: 5, lost: 300, values: 1e9 });
+    expect(checkLinearizability(register, history, { maxSteps: 300_000 }).verdict).toBe(
+      "linearizable",
+    );
   });
 
   it("are far from what is needed here", () => {
