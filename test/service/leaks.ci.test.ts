@@ -7,6 +7,7 @@ import { chmodSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
+import * as Effect from "effect/Effect";
 import { afterEach, expect, it, vi } from "vitest";
 import { writeUserFile } from "../../cli/common/user-files.ts";
 import { makePromiseClient } from "../../service/client/index.ts";
@@ -131,7 +132,10 @@ it("a server without TLS does not dial beyond loopback, and says so", async () =
 });
 
 it("a server without TLS refuses a member beyond loopback, and takes it on loopback", async () => {
-  const client = clientOf([await run("n1", { n1: await freeAddress() })], 60_000);
+  const service = await run("n1", { n1: await freeAddress() });
+  const client = clientOf([service], 60_000);
+  // Only a member that is in the address book can move.
+  await until(() => Effect.runSync(service.server.stale).addresses.has("n1"));
   const { seen, address } = await listener();
   const member = { id: "n2", peer: beyondLoopback(address), client: `http://${address}` };
   const refusal = { code: "malformed", message: expect.stringContaining("dials only 127.0.0.1") };
