@@ -4,6 +4,7 @@ import type { AppliedEntry } from "../host/index.ts";
 import type { Entry } from "../kernel/index.ts";
 import { copyOfData } from "../state-machine/data-copy.ts";
 import { adviceOnSnapshots } from "../state-machine/default-snapshot.ts";
+import { ENTRY_CHARS, HeapRoom, type Held } from "../state-machine/heap-room.ts";
 import { fieldsToRecord, initialFieldsOf, withNewFields } from "../state-machine/initial-fields.ts";
 import { roundTrip } from "../state-machine/round-trip.ts";
 import type { Remedies } from "../state-machine/seals/advice.ts";
@@ -21,9 +22,11 @@ import { explained, KEEPS_LOG, messageOf, WRONG_STATE } from "./errors.ts";
 import type { Settings } from "./settings.ts";
 import type { AppliedEvent } from "./types.ts";
 
-/** About how many characters an entry takes besides its command. */
-const ENTRY_CHARS = 100;
 const MIN_LOG_CHARS = 1 << 20;
+/** A record is one string, and has the snapshot as JSON and the first entries after it. */
+const MAX_IMAGE_CHARS = 2 ** 29 - 2 ** 26;
+/** JSON may write a character as six. */
+const LONGEST_ESCAPE = 6;
 
 const REMEDIES: Remedies = {
   change: "give the change a new command",
@@ -46,6 +49,7 @@ export class Replica<S, R> {
   index = 0;
   /** Undefined with `digest: false`. */
   seals: Seals<S> | undefined;
+  readonly room: HeapRoom;
   readonly listeners = new Set<(event: AppliedEvent<R>) => void>();
   readonly #settings: Settings;
   readonly #machine: StateMachine<S, R>;
@@ -66,6 +70,7 @@ export class Replica<S, R> {
     assertSupported(machine);
     this.#settings = settings;
     this.#machine = machine;
+    this.room = new HeapRoom(settings.room);
     this.#trials = trialsOf(settings, machine);
     this.state = machine.initial;
     this.fields = initialFieldsOf(machine);
@@ -187,6 +192,7 @@ export class Replica<S, R> {
     if (!isDue || seals?.prepare(this, "snapshot", () => true) === false) return undefined;
     if (seals) seals.needsSnapshot = false;
     if (this.index === this.#snapshotIndex) return undefined;
+    this.room.attempted(this.#settings.runtime.now());
     try {
       const image = inForm(storableForm(cluster.hasOlderMember), () => this.#snapshot());
       this.#failure = undefined;
@@ -205,6 +211,9 @@ export class Replica<S, R> {
   #snapshot(): string {
     const image = this.#machine.snapshot(this.state);
     if (typeof image !== "string") throw new TypeError("`snapshot` must return a text");
+    const mayBeTooLong = LONGEST_ESCAPE * image.length > MAX_IMAGE_CHARS;
+    if (mayBeTooLong && JSON.stringify(image).length > MAX_IMAGE_CHARS)
+      throw new RangeError(`as a JSON string, it has more than ${MAX_IMAGE_CHARS} characters`);
     for (const _ of this.#trials?.check.parts(this.state, [image]) ?? []);
     return image;
   }
@@ -254,7 +263,17 @@ export class Replica<S, R> {
   get needsSnapshot(): boolean {
     // A failed attempt may walk the whole state. So attempts become rarer as the kept log grows.
     const hasGrown = this.growth >= 1 && this.#charsSince >= this.#charsKept / 4;
-    return hasGrown || this.index - this.#snapshotIndex >= this.#settings.every;
+    const hasMany = this.index - this.#snapshotIndex >= this.#settings.every;
+    return hasGrown || hasMany || this.isShortOfRoom;
+  }
+
+  get held(): Held {
+    const since = this.#charsSince + this.#charsKept;
+    return { snapshot: this.#snapshotChars, since, isFailing: this.#charsKept > 0 };
+  }
+
+  get isShortOfRoom(): boolean {
+    return this.room.needsSnapshot(this.held, this.#settings.runtime.now());
   }
 
   /**

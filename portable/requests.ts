@@ -39,6 +39,11 @@ export class Requests {
     }
   }
 
+  /** Only for a request that has not reached `host/`. */
+  refuse(ticket: Ticket, error: Refused): void {
+    if (this.waiting.delete(ticket)) ticket.reject(error);
+  }
+
   /** Ends the requests whose deadline is not after `time`. Returns how many of them were reads. */
   giveUp(time: number, why: string, errorOfRead: () => Error): number {
     let reads = 0;

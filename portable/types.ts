@@ -1,5 +1,6 @@
 /** What a program gives to a server, and what it gets. */
 import type { Configuration, Role, recover, step } from "../kernel/index.ts";
+import type { RoomOptions } from "../state-machine/heap-room.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
 
 /**
@@ -16,7 +17,7 @@ export interface Store {
 }
 
 /** The argument of `startServer`. For a machine without `snapshot`, `M` is `TextMachineOptions`. */
-export interface ServerOptions<S, R, M = StateMachine<S, R>> {
+export interface ServerOptions<S, R, M = StateMachine<S, R>> extends RoomOptions {
   /** A name that no other server of the cluster has, or ever had. */
   readonly id: string;
   /** The same on all servers. Stores and messages of other clusters are refused. */
@@ -42,8 +43,8 @@ export interface ServerOptions<S, R, M = StateMachine<S, R>> {
   readonly onLeader?: OnLeader | undefined;
   /**
    * Called with each text that appears in `status().alarms`. Without it, the server writes only
-   * these to the console: that it waits for a founder, refuses a server, can take no snapshot, or
-   * has found a wrong state.
+   * these to the console: that it waits for a founder, refuses a server, can take no snapshot, is
+   * full, or has found a wrong state.
    */
   readonly onAlarm?: ((alarm: string) => void) | undefined;
   /** In milliseconds. By default, 400 and a fifth of `electionTimeout`. */

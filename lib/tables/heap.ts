@@ -1,4 +1,8 @@
 /** A full heap ends the process without a report, so a search that keeps states stops before. */
+import { oldSpaceLimit } from "../../portable/node/heap.ts";
+
+export { oldSpaceLimit };
+
 const v8 = globalThis.process?.getBuiltinModule?.("node:v8");
 
 /** V8 gives up when a few collections in a row leave 0.8 of the old generation in use. */
@@ -31,18 +35,4 @@ function usedShare(): number {
 export function oldSpaceUsed(): number {
   const old = v8.getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith("new_"));
   return old.reduce((sum, space) => sum + space.space_used_size, 0);
-}
-
-/** V8's own limit includes the young generation, which is most of a small heap. */
-export function oldSpaceLimit(): number {
-  const { heap_size_limit: limit } = v8.getHeapStatistics();
-  // The young generation has the size of three semi-spaces.
-  return bytesInFlag("old") || limit - 3 * bytesInFlag("semi");
-}
-
-/** 0 if the flag is not given. */
-function bytesInFlag(space: "old" | "semi"): number {
-  const flags = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].join(" ");
-  const flag = new RegExp(`--max[-_]${space}[-_]space[-_]size=(\\d+)`, "g");
-  return Number([...flags.matchAll(flag)].at(-1)?.[1] ?? 0) * 2 ** 20;
 }

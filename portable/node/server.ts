@@ -3,7 +3,14 @@ import type { TextMachineOptions } from "../../state-machine/state-machine.ts";
 import { startServer } from "../server.ts";
 import type { RunningServer, ServerOptions } from "../types.ts";
 import { fileStore } from "./file-store.ts";
+import { oldSpaceLimit } from "./heap.ts";
 import { type Link, type LinkOptions, MAX_TEXT_BYTES, tlsLink } from "./tls-link.ts";
+
+/**
+ * The bytes of heap for each character of a snapshot, which may take two bytes. The state, the log,
+ * two snapshots and the record that is written each have their copy.
+ */
+const HEAP_PER_CHARACTER = 16;
 
 /** The options of `startServer`, with a directory and addresses in place of `store` and `send`. */
 export interface NodeServerOptions<S, R>
@@ -52,7 +59,9 @@ export async function startNodeServer<S, R>(
     const receive = (text: string): void => server?.receive(text);
     link = await tlsLink({ id, cluster, secret, listen, addressOf, receive, onAlarm });
     const { send } = link;
-    server = await startServer({ ...rest, onAlarm, store, send, maxTextBytes: MAX_TEXT_BYTES });
+    const { maxStateBytes = oldSpaceLimit() / HEAP_PER_CHARACTER } = options;
+    const sizes = { maxStateBytes, maxTextBytes: MAX_TEXT_BYTES };
+    server = await startServer({ ...rest, ...sizes, onAlarm, store, send });
   } catch (error) {
     await close();
     throw error;

@@ -14,6 +14,7 @@ import type {
   Snapshot,
   step,
 } from "../../kernel/index.ts";
+import type { HeapRoom } from "../../state-machine/heap-room.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { Sealer } from "../../state-machine/seals/sealer.ts";
 import type { SnapshotTrials } from "../../state-machine/snapshot-trials.ts";
@@ -196,6 +197,8 @@ export interface DriverOptions<S, R> {
   /** Null if this server makes no seals. */
   readonly sealer: Sealer<S> | null;
   readonly rewriteHistory?: LogIndex | undefined;
+  /** Absent if the state is on disk, or has a limit of its own. */
+  readonly room?: HeapRoom | undefined;
   /** The protections that the options and the machine of the server switch off. */
   readonly switchedOff: readonly SwitchedOff[];
   /** Without it, nothing tests what a snapshot of a machine in memory keeps. */

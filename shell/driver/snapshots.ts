@@ -9,6 +9,7 @@ import {
   type State,
   termAt,
 } from "../../kernel/index.ts";
+import { ENTRY_CHARS, type HeapRoom, type Held } from "../../state-machine/heap-room.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
 import { MachineFailed, type RequestError, Stopped } from "../interfaces/server.ts";
 import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
@@ -34,6 +35,8 @@ export interface SnapshotsHost extends Pick<DriverIo, "snapshotFiles"> {
   readonly policy: SnapshotPolicy;
   /** The bytes of heap that the log may take, given the size of the last image. */
   readonly roomForLog: (imageBytes: number) => number;
+  /** Absent if the size of the state is not limited here. */
+  readonly limit?: { readonly room: HeapRoom; readonly now: () => number };
   readonly canSkipImage: boolean;
   /** Whether `peer` may get an image of the machine now. If absent, every peer may. */
   readonly mayServe?: (peer: ServerId) => boolean;
@@ -72,6 +75,8 @@ export class Snapshots {
   #pending: (PendingSnapshot & { readonly imageBytes: number }) | null = null;
   #failed: FailedSnapshot | null = null;
   #isImageNeeded = false;
+  /** The folder of the snapshots was missing when one was last due. */
+  #isGone = false;
   /** The callers that came since the machine was last usable. */
   readonly #newCallers: Answer<Snapshot>[] = [];
   /** In the order of their indexes. */
@@ -95,6 +100,21 @@ export class Snapshots {
   /** The size of the snapshot at which the log begins; 0 if unknown. */
   get latestBytes(): number {
     return this.#imageBytes;
+  }
+
+  /** What the server holds when its machine is at `applied`. */
+  held(applied: LogIndex): Held {
+    const { log, commitIndex } = this.#host.state();
+    const base = baseIndex(log);
+    const pending = this.#pending;
+    const isMeasured = pending !== null && pending.imageBytes > 0 && pending.index >= base;
+    const from = isMeasured ? pending.index : base;
+    const to = Math.min(applied, commitIndex);
+    const snapshot = isMeasured ? pending.imageBytes : this.#imageBytes;
+    if (to <= from) return { snapshot, since: 0, isFailing: false };
+    this.#chars.follow(log, to);
+    const since = this.#chars.between(from, to) + ENTRY_CHARS * (to - from);
+    return { snapshot, since, isFailing: this.#isGone || (this.#failed?.index ?? 0) > from };
   }
 
   /** A snapshot was made as a trial or for a backup. `failure` is null if it was good. */
@@ -185,7 +205,8 @@ export class Snapshots {
     for (;;) {
       const facts = this.#facts(applied);
       const action = decide(policy, facts);
-      if (action.kind !== "wait" && this.#host.snapshotFiles.isGone()) return this.#keepLog();
+      if (action.kind !== "wait") this.#isGone = this.#host.snapshotFiles.isGone();
+      if (action.kind !== "wait" && this.#isGone) return this.#keepLog();
       switch (action.kind) {
         case "wait":
           return;
@@ -234,10 +255,17 @@ export class Snapshots {
       arriving: this.#arriving,
       pending: this.#pending,
       failed: this.#failed,
-      requested: this.#callers.at(-1)?.index ?? 0,
+      requested: this.#measureAt(applied) ?? this.#callers.at(-1)?.index ?? 0,
       isImageNeeded: this.#isImageNeeded,
       followers: this.#followers(role),
     };
+  }
+
+  /** `applied`, if the state must be measured. */
+  #measureAt(applied: LogIndex | null): LogIndex | null {
+    const { limit } = this.#host;
+    if (limit === undefined || applied === null) return null;
+    return limit.room.needsSnapshot(this.held(applied), limit.now()) ? applied : null;
   }
 
   #followers(role: State["role"]): readonly LogIndex[] {
@@ -279,6 +307,7 @@ export class Snapshots {
     const snapshot = this.#snapshotAt(index);
     if (snapshot === null) return;
     this.#pending = { index, isForPeer, isStored: false, imageBytes: 0 };
+    this.#host.limit?.room.attempted(this.#host.limit.now());
     this.#host.save(snapshot, isForPeer);
   }
 

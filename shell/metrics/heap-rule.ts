@@ -44,3 +44,11 @@ export function roomForData(heap: number): number {
   const beyondOwn = (heap - 64 * MIB) / HEAP_PER_DATA_BYTE;
   return Math.floor(Math.max(beyondOwn, heap / HEAP_PER_SNAPSHOT_BYTE));
 }
+
+/**
+ * The largest snapshot of a program's state in a `heap`. That is more than its rule allows, because
+ * a leader that is short of room keeps less log for a slow follower.
+ */
+export function roomForState(heap: number): number {
+  return Math.floor(Math.max((heap - 64 * MIB) / 10, heap / HEAP_PER_SNAPSHOT_BYTE));
+}

@@ -1,0 +1,152 @@
+/**
+ * Keeps a server's state within its heap. All servers hold the same state, so at a full heap they
+ * would abort together, and again at each start.
+ *
+ * Only a snapshot tells the size of a state. So each command since the last one counts as growth.
+ * If that sum reaches the limit, the server takes a snapshot, and only a state that has really
+ * reached the limit is refused. The live heap does not count: the program may use it otherwise.
+ */
+import {
+  baseIndex,
+  type Entry,
+  entriesBetween,
+  type LogIndex,
+  type State,
+} from "../kernel/index.ts";
+
+/** The options of both servers. */
+export interface RoomOptions {
+  /**
+   * The size of a snapshot from which on the leader refuses commands. By default it follows from
+   * the heap, in Node. `Infinity` sets no limit.
+   */
+  readonly maxStateBytes?: number | undefined;
+  /**
+   * Picks the commands that a server takes beyond `maxStateBytes`, because they shrink the state.
+   * It gets a command's text, which is JSON if the machine has a schema.
+   */
+  readonly acceptWhenFull?: ((command: string) => boolean) | undefined;
+}
+
+export interface Held {
+  /** The size of the last snapshot. */
+  readonly snapshot: number;
+  /** The characters of the commands that were applied since, and `ENTRY_CHARS` for each entry. */
+  readonly since: number;
+  /** The last attempt at a snapshot has failed, so the log stays. */
+  readonly isFailing: boolean;
+}
+
+interface Proposal {
+  readonly command: string;
+  /** It is the server's own, and no command of the program. */
+  readonly isRecord?: boolean | undefined;
+}
+
+/** About how many characters an entry takes besides its command. */
+export const ENTRY_CHARS = 100;
+/** While a snapshot measures the state, commands go on up to this multiple of the limit. */
+const OVERSHOOT = 1.25;
+/** A state near the limit is measured again after commands of this share of the limit. */
+const SPACING = 1 / 8;
+/** A full server rests so long between two snapshots, and a second more for each 5 MB. */
+const REST_MS = 5000;
+const BYTES_PER_MS = 5000;
+
+export function assertRoomOptions({ maxStateBytes = 1, acceptWhenFull }: RoomOptions): void {
+  if (typeof maxStateBytes !== "number" || !(maxStateBytes >= 1))
+    throw new RangeError("maxStateBytes: expected a number of at least 1");
+  if (acceptWhenFull !== undefined && typeof acceptWhenFull !== "function")
+    throw new TypeError("acceptWhenFull: expected a function");
+}
+
+export class HeapRoom {
+  readonly #limit: number;
+  readonly #accepts: (command: string) => boolean;
+  #attemptedAt = Number.NEGATIVE_INFINITY;
+
+  constructor({ maxStateBytes = Infinity, acceptWhenFull = () => false }: RoomOptions) {
+    this.#limit = maxStateBytes;
+    this.#accepts = acceptWhenFull;
+  }
+
+  /** Whether to measure the state now. That snapshot waits for no follower. */
+  needsSnapshot({ snapshot, since, isFailing }: Held, now: number): boolean {
+    if (since === 0 || snapshot + since < this.#limit) return false;
+    if (!isFailing && since >= SPACING * this.#limit) return true;
+    const hasRested = now - this.#attemptedAt >= REST_MS + (snapshot + since) / BYTES_PER_MS;
+    return hasRested && (isFailing || snapshot >= this.#limit);
+  }
+
+  /** Call it when a snapshot begins. */
+  attempted(now: number): void {
+    this.#attemptedAt = now;
+  }
+
+  /** Why the server takes no more commands; undefined if it does. */
+  refusal({ snapshot, since, isFailing }: Held): string | undefined {
+    const hasOutgrown = isFailing && snapshot + since >= OVERSHOOT * this.#limit;
+    if (!hasOutgrown && snapshot < this.#limit) return undefined;
+    const limit = `the limit of ${inMB(this.#limit)} (\`maxStateBytes\`)`;
+    if (isFailing)
+      return `${IS_FULL}: its snapshots fail, and it holds more than ${limit}. ${MEND}`;
+    return `${IS_FULL}: its snapshot of ${inMB(snapshot)} has reached ${limit}. ${MAKE_ROOM}`;
+  }
+
+  /**
+   * Takes the refused proposals out of `queue`, and returns how many of the others may enter the
+   * log of `state` now. The rest wait for a snapshot.
+   */
+  admit<P extends Proposal>(
+    queue: P[],
+    held: Held,
+    { state, applied }: { state: State; applied: LogIndex },
+    refuse: (proposal: P, why: string) => void,
+  ): number {
+    const { role, log, commitIndex } = state;
+    if (role.kind !== "leader" || this.#limit === Infinity) return queue.length;
+    const why = this.refusal(held);
+    for (const proposal of why === undefined ? [] : queue.splice(0)) {
+      if (proposal.isRecord || this.#isWanted(proposal.command)) queue.push(proposal);
+      else refuse(proposal, why as string);
+    }
+    // No snapshot would end the wait.
+    if (why !== undefined && held.isFailing) return queue.length;
+    const first = Math.max(applied, baseIndex(log)) + 1;
+    const unapplied = first > commitIndex ? 0 : charsOf(entriesBetween(log, first, commitIndex));
+    let size =
+      Math.min(held.snapshot, this.#limit) + held.since + role.uncommittedChars + unapplied;
+    let count = 0;
+    for (const { command } of queue) {
+      if (size >= OVERSHOOT * this.#limit) break;
+      size += command.length;
+      count++;
+    }
+    return count;
+  }
+
+  #isWanted(command: string): boolean {
+    try {
+      return this.#accepts(command) === true;
+    } catch {
+      return false;
+    }
+  }
+}
+
+export const IS_FULL = "the server is full";
+const MAKE_ROOM =
+  "Restart the servers with a larger heap or limit, or send commands that shrink the state and " +
+  "that the option `acceptWhenFull` picks";
+const MEND = "The server's alarm says why they fail: mend that, and restart the servers";
+
+function charsOf(entries: readonly Entry[]): number {
+  let chars = 0;
+  for (const { payload } of entries)
+    chars += payload.kind === "command" ? payload.command.length : 0;
+  return chars;
+}
+
+function inMB(bytes: number): string {
+  return `${Number((bytes / 1e6).toPrecision(3))} MB`;
+}
