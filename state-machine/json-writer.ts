@@ -232,7 +232,9 @@ export class JsonWriter {
     // Among copies, a cycle soon repeats the object at half the depth (Floyd). To wait for
     // `MAX_DEPTH` would write all that precedes the cycle thousands of times.
     if (depth === this.#maxDepth || this.#path[depth >> 1]?.owner === owner)
-      throw new RangeError("it is nested too deeply, or contains itself");
+      throw new RangeError(
+        `it is nested too deeply, beyond ${this.#maxDepth} levels, or contains itself`,
+      );
     const values = names === null ? undefined : valuesOf(owner, names);
     this.#path.push({ owner, number, items, names, values, length, position: -1, hasText: false });
     return names === null ? "[" : "{";

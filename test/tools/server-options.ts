@@ -15,6 +15,7 @@ const SOURCES = [
   "shell/runtime/make-server.ts",
   "shell/sqlite-machine/sqlite-machine.ts",
   "shell/transport/options.ts",
+  "state-machine/heap-room.ts",
   "state-machine/state-machine.ts",
 ]
   .map(read)
@@ -106,7 +107,7 @@ export function serverOptionsPage(): string {
 
 An unknown option only causes a warning. An optional switch is off by default.
 
-${options(joined(["SimpleOptions", "ServerOptions"], general))}
+${options(joined(["SimpleOptions", "ServerOptions", "RoomOptions"], general))}
 
 ### timing
 

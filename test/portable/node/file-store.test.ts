@@ -40,6 +40,18 @@ it("texts come back whole, also across the chunks in which the file is read", as
   expect(await store.load()).toEqual([...texts, ...texts]);
 });
 
+it("a failed rewrite names the log, leaves it as it was, and leaves no other file", async () => {
+  const { store, folder, file } = await opened();
+  await store.replace(["small"]);
+  const names = fs.readdirSync(folder);
+  const handle = await fs.promises.open(file);
+  await handle.close();
+  vi.spyOn(Object.getPrototypeOf(handle), "writeFile").mockRejectedValueOnce(failure("ENOSPC"));
+  exportMocks();
+  await expect(store.replace(["large"])).rejects.toThrow(`cannot rewrite ${file}: ENOSPC`);
+  expect([fs.readdirSync(folder), await store.load()]).toEqual([names, ["small"]]);
+});
+
 const head = encode({ head: "één" }, 100);
 const last = encode({ write: "twéé >".repeat(4) }, 100, head.checksum);
 
