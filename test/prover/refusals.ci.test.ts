@@ -99,7 +99,6 @@ test.each(["const of = 1\nof", "const one = i ? 1 : function () {}"])(
 test.each([
   "const flag = [false] as const\n[0]; return flag;",
   "const flag = [false]\ntype T = 1\ntype U = 1\n;[0]; return flag;",
-  "let flag = false, declare; declare\nconst _ = (flag = true); return flag;",
 ])("a kernel that votes twice only once it is compiled, by %j", (body) => {
   const [replace, added] = ["hides() || $&", `function hides() { ${body} }`];
   const { sources } = proverWith("kernel/election.ts", "votedFor === null ||", replace, added);

@@ -77,7 +77,7 @@ test.each([
     "persisted to leader",
     "kernel/commit.ts",
     "updateLeader(t, { uncommittedChars",
-    "update(t, { leasePromise: leader.uncommittedChars }); updateLeader(t, { uncommittedChars",
+    "t.state = { ...t.state, leasePromise: leader.uncommittedChars }; $&",
   ],
   [
     "write",
