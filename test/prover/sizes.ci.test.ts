@@ -76,8 +76,8 @@ test.each([
     "state",
     "persisted to leader",
     "kernel/commit.ts",
-    "updateLeader(t, { uncommittedChars",
-    "t.state = { ...t.state, leasePromise: leader.uncommittedChars }; $&",
+    "updateLeader(t, {",
+    "t.state = { ...t.state, leasePromise: leader.uncommittedChars }; updateLeader(t, {",
   ],
   [
     "write",
