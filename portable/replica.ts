@@ -70,7 +70,7 @@ export class Replica<S, R> {
     assertSupported(machine);
     this.#settings = settings;
     this.#machine = machine;
-    this.room = new HeapRoom(settings.room);
+    this.room = new HeapRoom(settings.room, settings.hasSessions);
     this.#trials = trialsOf(settings, machine);
     this.state = machine.initial;
     this.fields = initialFieldsOf(machine);

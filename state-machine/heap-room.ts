@@ -13,6 +13,7 @@ import {
   type LogIndex,
   type State,
 } from "../kernel/index.ts";
+import { parseSessionCommand } from "./session-command.ts";
 
 /** The options of both servers. */
 export interface RoomOptions {
@@ -23,7 +24,7 @@ export interface RoomOptions {
   readonly maxStateBytes?: number | undefined;
   /**
    * Picks the commands that a server takes beyond `maxStateBytes`, because they shrink the state.
-   * It gets a command's text, which is JSON if the machine has a schema.
+   * It gets a command's text, which is JSON if the machine has a schema, without its session.
    */
   readonly acceptWhenFull?: ((command: string) => boolean) | undefined;
 }
@@ -65,9 +66,16 @@ export class HeapRoom {
   readonly #accepts: (command: string) => boolean;
   #attemptedAt = Number.NEGATIVE_INFINITY;
 
-  constructor({ maxStateBytes = Infinity, acceptWhenFull = () => false }: RoomOptions) {
+  /** `hasSessions` says that the machine is inside `withSessions`. */
+  constructor(options: RoomOptions, hasSessions: boolean) {
+    const { maxStateBytes = Infinity, acceptWhenFull = () => false } = options;
     this.#limit = maxStateBytes;
-    this.#accepts = acceptWhenFull;
+    this.#accepts = (text) => {
+      if (!hasSessions) return acceptWhenFull(text);
+      const parsed = parseSessionCommand(text);
+      // A new client needs a session before it can shrink the state.
+      return parsed.kind === "command" ? acceptWhenFull(parsed.command) : parsed.kind === "open";
+    };
   }
 
   /** Whether to measure the state now. That snapshot waits for no follower. */

@@ -1,5 +1,6 @@
 /** A portable server refuses a state beyond its limit, and nothing else. */
 import { expect, it } from "vitest";
+import { openSession, sessionCommand, withSessions } from "../../state-machine/index.ts";
 import { Cluster, THREE } from "../portable/cluster.ts";
 import { documents, FULL, LIMIT, put, room, sizeOf, times } from "./documents.ts";
 
@@ -30,6 +31,17 @@ it("a flood stops near the limit, also after a restart, until the state has shru
   await cluster.wait(Promise.all(times(30, (at) => leader.propose(`delete ${at}`))));
   await cluster.until(() => leader.status().alarms.length === 0, 6000);
   await cluster.wait(leader.propose(put("more")));
+});
+
+it("a new client of `withSessions` can shrink a full state", async () => {
+  const cluster = new Cluster(withSessions(documents, { maxSessions: 9 }), room);
+  const leader = await cluster.found(["a"]);
+  const open = async () => Object(await cluster.wait(leader.propose(openSession))).client;
+  const first = await open();
+  const puts = times(100, (at) => leader.propose(sessionCommand(first, at + 1, put(at))));
+  await expect(cluster.wait(Promise.all(puts))).rejects.toThrow(FULL);
+  const deleting = leader.propose(sessionCommand(await open(), 1, "delete 0"));
+  expect(await cluster.wait(deleting)).toMatchObject({ response: null });
 });
 
 it("a larger limit takes commands at once", async () => {

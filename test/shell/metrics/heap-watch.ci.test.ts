@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { totalmem } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
@@ -27,4 +28,22 @@ it("a larger young generation does not count as room for the state", async () =>
     return (await promisify(execFile)(process.execPath, words)).stdout;
   };
   expect(await limitWith(16)).toBe(await limitWith(1));
+});
+
+const IN_WORKER = `const { Worker } = await import("node:worker_threads");
+  const resourceLimits = { maxOldGenerationSizeMb: 96 };
+  new Worker(process.argv[1], { eval: true, resourceLimits, execArgv: [] });`;
+
+const usable = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+
+it.each([
+  ["a quoted flag", '--max_old_space_size="96"'],
+  ["a percentage", `--max-old-space-size-percentage=${(96.5 * 2 ** 20 * 100) / usable}`],
+  ["the limits of a worker", ""],
+])("%s gives the size of the heap too", async (_, NODE_OPTIONS) => {
+  const heap = new URL("../../../lib/tables/heap.ts", import.meta.url);
+  const program = `import("${heap}").then((it) => console.log(it.oldSpaceLimit() / 2 ** 20))`;
+  const words = ["--eval", NODE_OPTIONS === "" ? IN_WORKER : program, program];
+  const env = { ...process.env, NODE_OPTIONS, NO_COLOR: "1" };
+  expect((await promisify(execFile)(process.execPath, words, { env })).stdout).toBe("96\n");
 });

@@ -32,6 +32,7 @@ async function start(id: string, members: Record<string, string>, dataDir = newF
     ...options,
     create: readdirSync(dataDir).length === 0,
     checkSnapshots: false,
+    maxStateBytes: Infinity,
   });
   onTestFinished(() => server.stop());
   const grow = async (size: number) => {
