@@ -42,8 +42,8 @@ export function watchHeap(
   const learn = ({ gcType, beforeGC, afterGC }: Collection): void => {
     if (gcType === "IncrementalMarking") usedAtMarking = oldSpaceIn(afterGC);
     if (gcType !== "MarkSweepCompact") return;
-    // What is promoted while V8 marks survives, dead or alive. On a busy machine that is much.
-    const doubtful = Math.max(0, oldSpaceIn(beforeGC) - usedAtMarking);
+    // What is young or promoted while V8 marks survives, dead or alive. That can be much.
+    const doubtful = Math.max(0, beforeGC.heapStatistics.usedHeapSize - usedAtMarking);
     const left = afterGC.heapStatistics.usedHeapSize;
     live = Math.min(left, Math.max(live, left - doubtful));
     usedAtMarking = Number.POSITIVE_INFINITY;

@@ -66,7 +66,9 @@ it.each(["command", "response"])("a %s that is too deep stops nobody", async (wh
       schema,
       sessions: { maxSessions: 1 },
       apply(db, text) {
-        insert(db, what === "command" ? JSON.stringify(JSON.parse(text)) : text);
+        // With a replacer, `JSON.stringify` recurses.
+        const same = (_: string, value: unknown) => value;
+        insert(db, what === "command" ? JSON.stringify(JSON.parse(text), same) : text);
         return what === "command" ? null : JSON.parse(text);
       },
     }),
