@@ -49,7 +49,7 @@ describe("a cluster from the command line", () => {
     expect(table).toMatch(/^server +role +term/);
     expect([code, table.match(/leader/g)?.length]).toEqual([0, 1]);
     expect(table).toMatch(
-      /^server .* disk +version +votes .*\n(?:n\d .* [\d.]+ KiB +\S+ +yes .*\n){3}$/,
+      /^server .* disk +version +votes .*\n(?:n\d .* [\d.]+ KiB +\S+ +yes .*\n){3}(?:n\d has .* limit .*\n){3}$/,
     );
     const { servers } = JSON.parse((await ask("status", "--json"))[1]);
     for (const { status } of servers) expect(status.disk.log).toBeGreaterThan(4096);
