@@ -1,5 +1,5 @@
 /** Each program's cluster begins on the latest release, and is upgraded one server at a time. */
-import { beforeAll, it } from "vitest";
+import { beforeAll, expect, it } from "vitest";
 import { exportRelease } from "../compatibility/clone.ts";
 import { LATEST_RELEASE } from "../compatibility/releases.ts";
 import { suiteFolder } from "../tools/folders.ts";
@@ -11,6 +11,10 @@ import { TRAP_PROGRAMS } from "./traps/programs.ts";
 
 const SETTINGS = { ...ONE_ON_DISK, ...THREE_ON_DISK, ...PORTABLE };
 
+/** The changelog says so: their states share objects, or a command throws in `withSessions`. */
+const isOneWayAlone = (name: string, where: string) =>
+  ["todos", "frozen-immutable"].includes(name) || (name === "tickets" && where.includes("full"));
+
 const root = suiteFolder();
 let latest: Release;
 beforeAll(async () => {
@@ -20,7 +24,11 @@ beforeAll(async () => {
 
 for (const [name, program] of Object.entries({ ...PROGRAMS, ...TRAP_PROGRAMS })) {
   for (const [where, setting] of settingsFor(SETTINGS, program)) {
-    it(`the program ${name} goes on through an upgrade, on ${where}`, () =>
-      lifeOfDeploy({ before: buildOf(program, latest), after: buildOf(program) }, setting));
+    it(`the program ${name} goes on through an upgrade, on ${where}`, async () => {
+      const change = { before: buildOf(program, latest), after: buildOf(program) };
+      const isOneWay = setting.size === 1 && isOneWayAlone(name, where);
+      await lifeOfDeploy({ ...change, isOneWay }, setting);
+      if (isOneWay) await expect(lifeOfDeploy(change, setting)).rejects.toThrow("later release");
+    });
   }
 }
