@@ -15,13 +15,17 @@ const REMEDIES: Remedies = {
 const REPLACE_ON_DISK =
   "start it on an empty directory and a new database with `join`, and call `replaceMember`";
 
+/** The text of a failure may vary without end. */
+const MOST_FAILURES = 8;
+
 export class Sealing<S, R> {
   /** Undefined if this server makes none. */
   readonly seals: Seals<S> | undefined;
   readonly #shared: Shared<S, R>;
   #stored: SealRecord | undefined;
   #logged: readonly string[] = [];
-  #hasFailed = false;
+  /** The failures that were logged. A range that cannot be hashed fails in every pass. */
+  readonly #failures = new Set<string>();
 
   constructor(shared: Shared<S, R>, { durable }: Boot<S>, index: LogIndex) {
     const { sealer, rewriteHistory, peerRegistry, timing } = shared.options;
@@ -55,9 +59,11 @@ export class Sealing<S, R> {
   logAlarms(): void {
     const { log } = this.#shared;
     const { alarms = [], failure } = this.seals ?? {};
-    if (failure !== undefined && !this.#hasFailed)
+    const failures = this.#failures;
+    if (failure !== undefined && !failures.has(failure) && failures.size < MOST_FAILURES) {
+      failures.add(failure);
       log("error", "digest", `cannot compare its state with other servers: ${failure}`);
-    this.#hasFailed = failure !== undefined;
+    }
     for (const alarm of alarms) {
       if (!this.#logged.includes(alarm))
         log("error", "state-differs", `raises an alarm: ${alarm}`, { code: "states-differ" });

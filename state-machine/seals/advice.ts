@@ -28,8 +28,8 @@ const STORED = "is not what it was before this replay of the log";
 const HAS_LED =
   ". Keep its old data: it has led, so clients may hold results that only this server has";
 const CAUSES =
-  "The cause may be other code in `apply` or another `initial`; a clock, chance or a local " +
-  "setting in `apply`; or a reader that has changed the state";
+  "The cause may be other code in `apply` or another `initial` or schema; a clock, chance or a " +
+  "local setting in `apply`; or a reader that has changed the state";
 
 export function findingText({ at, what, from }: Fault): string {
   const other = {

@@ -28,9 +28,8 @@ async function pair(schemaOfSecond = SCHEMA) {
     await h.start("n2");
     await h.add("n2");
   };
-  const alarms = () => [n1, h.all.n2].flatMap((it) => it.status().alarms ?? []);
   const taken = (count: number, goal = ranges.length + count) => until(() => ranges.length >= goal);
-  return { h, n1, join, alarms, ranges, taken };
+  return { h, n1, join, ranges, taken };
 }
 
 it("equal databases raise no alarm through an install, writes, failures and a restart", async () => {
@@ -49,24 +48,23 @@ it("equal databases raise no alarm through an install, writes, failures and a re
   expect(h.errors.filter((it) => /differs|compare/.test(it))).toEqual([]);
 });
 
-it("a row that differs in a later range raises an alarm, until it is mended", async () => {
-  const { h, n1, join, alarms, taken } = await pair();
+it("a row that differs in a later range stops the server that has not led", async () => {
+  const { h, n1, join } = await pair();
   await join();
   await n1.propose(`${FILL}; UPDATE t SET owner = $server WHERE n = 2`);
-  await until(() => alarms().length === 2);
-  await taken(10);
-  expect(alarms()).toHaveLength(2);
-  expect(h.errors.filter((it) => it.includes("differs from that of"))).toHaveLength(2);
+  await until(() => h.all.n2.status().trouble && n1.status().alarms);
+  expect(h.all.n2.status().trouble).toContain("has diverged");
+  expect(n1.status().alarms).toEqual([expect.stringContaining("differs from that of n2")]);
   await n1.propose("UPDATE t SET owner = ''");
-  await until(() => alarms().length === 0);
+  expect(n1.status().trouble).toBeUndefined();
 });
 
-it("a server that joins with another schema raises an alarm", async () => {
-  const { n1, join, alarms } = await pair(SCHEMA.replace("owner", "owner UNIQUE"));
+it("a server that joins with another schema is stopped", async () => {
+  const { h, n1, join } = await pair(SCHEMA.replace("owner", "owner UNIQUE"));
   await n1.propose("INSERT INTO t (owner) VALUES (1)");
   await join();
-  await until(() => alarms().length === 2);
-  expect(alarms()[0]).toContain("one schema");
+  await until(() => h.all.n2.status().trouble);
+  expect(h.all.n2.status().trouble).toContain("schema");
 });
 
 it("a pass outlasts a throw and a failure, and says what it leaves out", async () => {
@@ -84,9 +82,10 @@ it("a pass outlasts a throw and a failure, and says what it leaves out", async (
   await n1.propose("x");
   await h.start("n2");
   await h.add("n2");
-  await until(() => asked.length >= 5);
-  expect(asked.slice(0, 5)).toEqual(["", "a", "a", "b", ""]);
-  for (const text of ["passing", "lasting", "2000000 characters"])
+  await until(() => h.errors.join().includes("too long a name"));
+  // A throw names no next range, so the pass begins again.
+  expect(asked.slice(0, 5)).toEqual(["", "a", "", "a", "b"]);
+  for (const text of ["passing", "lasting", "too long a name"])
     expect(h.errors.join()).toContain(text);
   expect(h.errors.join()).not.toContain("differs");
 });
