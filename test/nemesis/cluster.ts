@@ -90,7 +90,9 @@ export class Cluster extends Fleet {
 
   /** A client with sessions of its own. */
   newClient(): PromiseClient {
-    return makePromiseClient({ endpoints: this.network.urls, token: TOKEN, deadline: 30_000 });
+    // No packet leaves the namespaces of the test.
+    const access = { token: TOKEN, proxyEncrypts: true };
+    return makePromiseClient({ endpoints: this.network.urls, ...access, deadline: 30_000 });
   }
 
   protected override add(isBootstrapMember: boolean): Server {
@@ -145,6 +147,7 @@ export class Cluster extends Fleet {
       ...["env", `${RELEASE}=${server.release}`],
       // An operator has left it on. As a variable, so that a release without it starts too.
       `QUORATE_CREATE=${!joins}`,
+      "QUORATE_PROXY_ENCRYPTS=true",
       ...serve(flags, this.#programOf(server)),
     ]);
     this.runs.push({ process, release: server.release });

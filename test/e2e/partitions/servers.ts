@@ -27,7 +27,8 @@ export async function startServers(
       ...(await network.flags(id, directory)),
       ...["--data-dir", join(directory, "data", id)],
       ...["--journal", join(directory, "journals", id)],
-      ...tokens,
+      // No packet leaves the namespaces of the test.
+      ...[...tokens, "--proxy-encrypts"],
     ]);
     const server = new ServerProcess([...network.prefix(id), ...command]);
     if ((await server.begun) !== "serves") throw new Error(`${id}: ${server.said.join("\n")}`);
