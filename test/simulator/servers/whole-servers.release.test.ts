@@ -83,17 +83,19 @@ it("a log may grow as large as the snapshot of the machine under test", () => {
   expect(simulate(large, { ...options, runs: 1, wholeServers: 1 }).runs).toBe(1);
 });
 
-it("a token of format 2 replays, in which new code meets the open commands of the old", () => {
+it("new code meets the open commands of the old, and an earlier token of that never passes", () => {
   const replay =
-    "2FclLCoAwDAXAu3T9BNNPEs8SsihVdFFEKr2_ONuxZVuTch" +
+    "4FclLCoAwDAXAu3T9BNNPEs8SsihVdFFEKr2_ONuxZVuTch" +
     "TJIBDMYRbaqO8VUCKDkhByZnfcs_d_53OOuh8BKgWUWKEc3f0D";
   const { counts } = simulate(counter, { commands: ["up"], replay });
   expect(counts["upgrades"]).toBeGreaterThan(0);
+  const earlier = { commands: ["up"], replay: `2${replay.slice(1)}` };
+  expect(() => simulate(counter, earlier)).toThrow("this token is from quorate 0.10.0");
 });
 
 it("a founder that has a log is not expected to notice other members", () => {
   const replay =
-    "2FcpLCoQwEAXAu2T9Akmb71lCbwZ7GEETaSNeX6bW1ciV7ELJeQHBozFaM3Not49uUww8VaQSESIxo9_7_h_Pdspqv-" +
+    "4FcpLCoQwEAXAu2T9Akmb71lCbwZ7GEETaSNeX6bW1ciV7ELJeQHBozFaM3Not49uUww8VaQSESIxo9_7_h_Pdspqv-" +
     "Puq6hBdAlLJFCqjGbG_InaQ46P6GWQq4cPAeSJmV8";
   const { counts } = simulate(keyValueMachine(), { commands: ["unused"], replay });
   expect(counts["skipped: other-members"]).toBe(1);
@@ -131,7 +133,7 @@ it("a learner that must lead is elected over slow links", () => {
 
 it("a lone server with a stored machine, a journal and a next segment keeps few files open", () => {
   const replay =
-    "2lZDBCsIwDIbfJecITZa21Fdpe5izeLDoDpsgw3cXik4rMuctCd___0n8hpW2jZAWRkKF3pNYgwphCnDuA2wD7FN" +
+    "4lZDBCsIwDIbfJecITZa21Fdpe5izeLDoDpsgw3cXik4rMuctCd___0n8hpW2jZAWRkKF3pNYgwphCnDuA2wD7FN" +
     "OQwqAAY7pWkZdgBtE9CSOkNfCuuEaPqShInczaZo_bJ1Deof7sbZtS3dp85hKLw8lK1kfw0rMckz3EcOz0uha-SX" +
     "meTqT_b1T-4LN-gO0kuX3z7bOWGQ8jTnHiD6WCn2Mdw";
   const { counts } = simulate(keyValueMachine(), { commands: ["unused"], replay });
@@ -140,7 +142,7 @@ it("a lone server with a stored machine, a journal and a next segment keeps few 
 
 it("servers with slow disks and room for one session can add two members under load", () => {
   const replay =
-    "2XczLDoIwEIXhd5n1kExbK5dXaWdRyqiJ3EJBJYZ3N7BSl1_yn-OM1cbanEo0SOicyu0ZNcLbwzB6qDyMy-wBPdx" +
+    "4XczLDoIwEIXhd5n1kExbK5dXaWdRyqiJ3EJBJYZ3N7BSl1_yn-OM1cbanEo0SOicyu0ZNcLbwzB6qDyMy-wBPdx" +
     "lPRwPPUK7yGHysAGjU0VRIn0v49CNYZIs9E2W5Pel_nvRh-U1Spyl8VD1S9tuwIzOQSddLVMWb6G_CmBeEipNBg0" +
     "RM-7lXqV2eGaXtPYxARIqqwhPVjPzBw";
   const { counts } = simulate(keyValueMachine(), { commands: ["unused"], replay });
@@ -149,7 +151,7 @@ it("servers with slow disks and room for one session can add two members under l
 
 it("a leader may keep its log while a slow follower lags", () => {
   const replay =
-    "2rVXbrptADPyXfTbSeu_bXwEeCLg5UQkg2PQ0qvrv1ZKQACcXVPWNwTve8diGVEmupHdoQANCmiJwaE51nUMq_f0ZB" +
+    "4rVXbrptADPyXfTbSeu_bXwEeCLg5UQkg2PQ0qvrv1ZKQACcXVPWNwTve8diGVEmupHdoQANCmiJwaE51nUMq_f0ZB" +
     "QcxAcHdDIhIYb8z1nYZ-5axPYWMQcZ-0HnEu4z9YeNBNWNJBDFnle2xK3pKiqZKhq8ZIGM_i_pEIxYjpl8dlYGq8RV" +
     "Ol2gLOM97aMqejtQsM5Yj2kWAF541_1FPLHJMKzVfmvNYTrGWo1Av5VRUU6A16XrW3H1VFgFvwPFllu70yIZ7IZOL2" +
     "vil7DWx-OrAhWjtdhvXSeRTG7X3r2ds8sIgLtv__KBfCt04J0atlLxojNWzNXHq3wbTGf269PJ6mzPmdbPXU8uvRK8" +
