@@ -114,12 +114,14 @@ export class HeapRoom {
     const { role, log, commitIndex } = state;
     if (role.kind !== "leader" || this.#limit === Infinity) return queue.length;
     const why = this.refusal(held);
-    for (const proposal of why === undefined ? [] : queue.splice(0)) {
-      if (proposal.isRecord || this.#isWanted(proposal.command)) queue.push(proposal);
-      else refuse(proposal, why as string);
+    if (why !== undefined) {
+      for (const proposal of queue.splice(0)) {
+        if (proposal.isRecord || this.#isWanted(proposal.command)) queue.push(proposal);
+        else refuse(proposal, why);
+      }
+      // No snapshot would end the wait.
+      if (held.isFailing) return queue.length;
     }
-    // No snapshot would end the wait.
-    if (why !== undefined && held.isFailing) return queue.length;
     const first = Math.max(applied, baseIndex(log)) + 1;
     const unapplied = first > commitIndex ? 0 : charsOf(entriesBetween(log, first, commitIndex));
     let size =

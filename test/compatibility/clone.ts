@@ -1,5 +1,5 @@
 /** Builds a commit of this repository in another folder. It needs git's history, and a registry. */
-import { execFileSync } from "node:child_process";
+import { execFileSync, type StdioOptions } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
@@ -17,19 +17,13 @@ export const git = (cwd: string, ...args: string[]): string =>
 
 type Output = "inherit" | "ignore";
 
-function cloneAndInstall(commit: string, root: string, output: Output): void {
-  git(root, "clone", "--quiet", "--no-checkout", REPOSITORY, ".");
-  git(root, "checkout", "--quiet", commit);
-  execFileSync("npm", ["ci", "--ignore-scripts"], {
-    cwd: root,
-    stdio: ["ignore", output, "inherit"],
-  });
-}
-
 /** `root` must be an empty folder. */
 export function cloneAndBuild(commit: string, root: string, output: Output = "inherit"): void {
-  cloneAndInstall(commit, root, output);
-  execFileSync("npm", ["run", "build"], { cwd: root, stdio: ["ignore", output, "inherit"] });
+  git(root, "clone", "--quiet", "--no-checkout", REPOSITORY, ".");
+  git(root, "checkout", "--quiet", commit);
+  const stdio: StdioOptions = ["ignore", output, "inherit"];
+  execFileSync("npm", ["ci", "--ignore-scripts"], { cwd: root, stdio });
+  execFileSync("npm", ["run", "build"], { cwd: root, stdio });
 }
 
 /** Puts the sources of `commit` into the folder `root`, by default with today's dependencies. */
