@@ -2,35 +2,36 @@
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import { isMember, type ServerId } from "../kernel/index.ts";
+import { effectOf } from "../shell/embed/effect-server.ts";
 import { enter } from "./api/cluster-handlers.ts";
 import { askPeer } from "./api/forwarding.ts";
-import type { ApiContext, KeyValueServer } from "./api/handler.ts";
+import type { ApiContext, ApiServer } from "./api/handler.ts";
 import { type Address, addressCommand } from "./machines/cluster.ts";
 
 const INTERVAL = "500 millis";
 
 /** The leader adds missing bootstrap members, and deletes removed servers. */
 export function maintainAddressBook(
-  server: KeyValueServer,
+  server: ApiServer,
   configured: ReadonlyMap<ServerId, Address>,
   isRemoved: (id: ServerId) => boolean,
 ): Effect.Effect<void> {
   const check = Effect.gen(function* () {
-    const { role, configuration } = yield* server.status;
+    const { role, configuration } = server.status();
     if (role !== "leader") return;
-    const { addresses } = yield* server.stale;
+    const { addresses } = server.stale();
     const missing = [...configured].filter(
       ([id]) => !addresses.has(id) && configuration.voters.includes(id),
     );
     for (const [id, address] of missing) {
       // Meanwhile the server itself may have announced its address.
-      if (!(yield* server.stale).addresses.has(id))
-        yield* server.propose(addressCommand(id, address));
+      if (!server.stale().addresses.has(id))
+        yield* effectOf(server.propose(addressCommand(id, address)));
     }
     const gone = [...addresses.keys()].filter(
       (id) => isRemoved(id) && !isMember(configuration, id),
     );
-    for (const id of gone) yield* server.propose(addressCommand(id, null));
+    for (const id of gone) yield* effectOf(server.propose(addressCommand(id, null)));
   });
   // After a failure the next leader tries again.
   return Effect.ignore(check).pipe(Effect.repeat(Schedule.spaced(INTERVAL)), Effect.asVoid);
@@ -38,25 +39,25 @@ export function maintainAddressBook(
 
 /** A member that starts corrects its own row of the book, which also has its URL for clients. */
 export function announceAddress(
-  server: ApiContext["server"],
+  server: ApiServer,
   configured: ReadonlyMap<ServerId, Address>,
   peers: ApiContext["peers"],
 ): Effect.Effect<void> {
   const { id } = server;
   const own = configured.get(id);
   const attempt = Effect.gen(function* () {
-    const { role, removedAt } = yield* server.status;
+    const { role, removedAt } = server.status();
     if (own === undefined || removedAt !== null) return true;
-    const listed = (yield* server.read).addresses.get(id);
+    const listed = (yield* effectOf(server.read)).addresses.get(id);
     if (listed?.peer === own.peer && listed.client === own.client) return true;
     if (role === "leader") return yield* Effect.as(enter(server, { id, ...own }), true);
-    const { leaderId } = yield* server.inner.route;
+    const { leaderId } = server.route();
     if (leaderId === null) return false;
     return (yield* askPeer(peers, leaderId, "cluster.addMember", { id, ...own })) !== null;
   });
-  return Effect.flatMap(server.status, ({ configuration }) => {
+  return Effect.suspend(() => {
     // The request that adds a new server carries its address.
-    if (!isMember(configuration, id)) return Effect.void;
+    if (!isMember(server.status().configuration, id)) return Effect.void;
     return attempt.pipe(
       Effect.orElseSucceed(() => false),
       Effect.repeat({ schedule: Schedule.spaced(INTERVAL), until: (isDone) => isDone }),

@@ -8,8 +8,8 @@
 
 import type { Snapshot } from "../kernel/index.ts";
 import { parsedJson } from "../shell/interfaces/error-message.ts";
-import type { Status } from "../shell/interfaces/server.ts";
 import { chunksOfText } from "../shell/interfaces/snapshot-source.ts";
+import type { Status } from "../shell/interfaces/status.ts";
 import type { Backup } from "../shell/storage/backup.ts";
 import { parseSessionCommand, SnapshotError, snapshotParts } from "../state-machine/index.ts";
 import { serviceMachine } from "./machine.ts";

@@ -13,6 +13,15 @@ export {
   backupServer,
   restoreDirectory,
 } from "./embed/backup.ts";
+export type {
+  MemberChange,
+  Membership,
+  PartialReads,
+  RunningServer,
+  Server,
+  Session,
+} from "./embed/effect-server.ts";
+export { transferLeadership } from "./embed/effect-server.ts";
 export { LocalCluster, type LocalClusterOptions } from "./embed/local-cluster.ts";
 export { type LocalMessage, LocalNetwork } from "./embed/local-network.ts";
 export type { SimpleOptions, StartOptions } from "./embed/options.ts";
@@ -26,19 +35,45 @@ export type {
   Read,
   StaleRead,
 } from "./embed/promise-server.ts";
-export { type OptionsWith, serverLayer, startServer } from "./embed/start-server.ts";
-export { transferLeadership } from "./embed/step-down.ts";
+export { makeServer, serverLayer } from "./embed/server-layer.ts";
+export { type OptionsWith, startServer } from "./embed/start-server.ts";
 export type { LeaderWork } from "./embed/while-leader.ts";
-export { Storage, Transport } from "./interfaces/handles.ts";
+export {
+  JournalError,
+  MachineFailed,
+  NotLeader,
+  OutcomeUnknown,
+  Refused,
+  type RequestError,
+  Stopped,
+  StorageError,
+  TransportError,
+} from "./interfaces/errors.ts";
+export type {
+  AppliedCommand,
+  AppliedEvent,
+  FailedCommand,
+  Gap,
+  SubscribeOptions,
+} from "./interfaces/events.ts";
+export { Journal, Storage, Transport } from "./interfaces/handles.ts";
 export type { LogFields, LogFunction, Logger, LogLevel } from "./interfaces/log.ts";
-export * from "./interfaces/server.ts";
-export * from "./interfaces/services.ts";
+export type { MemberOptions, MembersWanted, Peers } from "./interfaces/membership.ts";
+export {
+  type Counters,
+  type PeerStatus,
+  type Protection,
+  type ProtectionOff,
+  removalText,
+  type Status,
+  statusOf,
+} from "./interfaces/status.ts";
 export type { DiskUsage } from "./interfaces/store.ts";
 export { defaultTiming, type Timing } from "./interfaces/timers.ts";
 export { fileJournal } from "./journal/journal.ts";
 export type { JournalOptions } from "./journal/writer.ts";
 export type { ErrorCode } from "./participation/codes.ts";
-export { makeServer, type ServerOptions, type WithStoredMachine } from "./runtime/make-server.ts";
+export type { ServerOptions, WithStoredMachine } from "./runtime/server-options.ts";
 export { exportSqlite } from "./sqlite-machine/sqlite-export.ts";
 export { importSqlite } from "./sqlite-machine/sqlite-import.ts";
 export { type SqliteMachineOptions, sqliteMachine } from "./sqlite-machine/sqlite-machine.ts";

@@ -2,10 +2,10 @@
  * A correct client: it opens a session, sends one command at a time, and retries until a server
  * answers. The session makes the command take effect once (thesis §6.3).
  */
-import * as Effect from "effect/Effect";
 import type { ServerId } from "../kernel/index.ts";
 import type { ServerRequest } from "../shell/driver/requests.ts";
-import type { RequestError } from "../shell/interfaces/server.ts";
+import type { RequestError } from "../shell/interfaces/errors.ts";
+import type { Result } from "../shell/interfaces/task.ts";
 import {
   openSession,
   type SessionResponse,
@@ -110,17 +110,11 @@ export class Client<S> {
     const { servers, transmit, after, ask, textOf, patience } = this.#environment;
     const server = servers[this.#server % servers.length] as ServerId;
     const operation = this.#operation;
-    const take = (outcome: Effect.Effect<unknown, RequestError>): void => {
-      const result = Effect.runSync(
-        Effect.match(outcome, {
-          onSuccess: (value) => ({ value }) as Outcome,
-          onFailure: (error): Outcome => ({ error }),
-        }),
-      );
+    const take = (result: Result<unknown>): void => {
       // The state is read now, not when the answer arrives.
       const isRead = "value" in result && operation?.command === null;
       const text = isRead ? textOf(server, result.value as Sessions<S>) : "";
-      transmit(() => this.#receive(attempt, operation, result, text));
+      transmit(() => this.#receive(attempt, operation, result as Outcome, text));
     };
     transmit(() => {
       const request =

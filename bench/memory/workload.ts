@@ -4,7 +4,7 @@ import { narrowedJson } from "../../service/machines/packed-text.ts";
 import { charsOf, heapBytesOf } from "../../shell/driver/log-sums.ts";
 import { ENTRY_CHARS } from "../../shell/driver/snapshot-policy.ts";
 import { roomForLog } from "../../shell/metrics/heap-rule.ts";
-import { snapshotDefaults } from "../../shell/runtime/make-server.ts";
+import { snapshotDefaults } from "../../shell/runtime/server-options.ts";
 import { sessionCommand } from "../../state-machine/index.ts";
 
 export interface WorkloadOptions {

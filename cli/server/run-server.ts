@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Scope from "effect/Scope";
 import { runService, type Service } from "../../service/service.ts";
-import { successorOf } from "../../shell/embed/step-down.ts";
+import { successorOf } from "../../shell/driver/successors.ts";
 import { type LogFunction, type Logger, logFunctionOf } from "../../shell/interfaces/log.ts";
 import { tagged } from "../../shell/participation/codes.ts";
 import { diagnose } from "../../shell/storage/errors.ts";

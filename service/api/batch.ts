@@ -1,8 +1,6 @@
 /** `POST /v1/batch`: independent writes in one request. Each has its own session and outcome. */
 
 import * as Effect from "effect/Effect";
-import * as Exit from "effect/Exit";
-import type { Outcome } from "./data-limit.ts";
 import {
   type Answer,
   type ApiContext,
@@ -11,7 +9,7 @@ import {
   type Handler,
 } from "./handler.ts";
 import { type AnswerTo, MAX_BATCH, type Operation, operations } from "./operations.ts";
-import { Problem, problemDetails, problemIn } from "./problem.ts";
+import { Problem, problemDetails, problemOf } from "./problem.ts";
 import { type Proposal, proposalOf, putOperation, type Written, writtenIn } from "./writes.ts";
 
 export type Results = AnswerTo<typeof operations.keys.batch>;
@@ -69,11 +67,10 @@ export function batch(context: ApiContext, request: ApiRequest): Answer<Results>
         settle(at, proposal);
         continue;
       }
-      const onExit = (exit: Outcome): void => {
-        if (Exit.isSuccess(exit)) settle(at, writtenIn(exit.value));
-        else settle(at, problemIn(exit.cause, operations.keys.batch));
-      };
-      dataLimit.submit(server, proposal, onExit);
+      dataLimit.submit(server, proposal, (outcome) => {
+        if ("value" in outcome) settle(at, writtenIn(outcome.value));
+        else settle(at, problemOf(outcome.error, operations.keys.batch));
+      });
     }
   });
   const whenReady = Effect.andThen(dataLimit.ready(server), answered);

@@ -1,26 +1,27 @@
 /** Operations on the cluster itself: its members (thesis §4), leadership, snapshots. */
 import * as Effect from "effect/Effect";
 import { type Configuration, isMember, isVoter, type ServerId } from "../../kernel/index.ts";
-import { successorOf } from "../../shell/embed/step-down.ts";
-import type { MemberOptions, Refused, RequestError } from "../../shell/interfaces/server.ts";
+import { successorOf } from "../../shell/driver/successors.ts";
+import { effectOf } from "../../shell/embed/effect-server.ts";
+import type { Refused, RequestError } from "../../shell/interfaces/errors.ts";
+import type { MemberOptions } from "../../shell/interfaces/membership.ts";
 import { returningNames } from "../../shell/participation/names.ts";
-import { inDoubt } from "../../shell/runtime/membership.ts";
+import { inDoubt } from "../../shell/runtime/member-attempt.ts";
 import { parseAddress } from "../../shell/transport/options.ts";
 import { VERSION } from "../../shell/version.ts";
 import { backupOf } from "../backup.ts";
 import { type Address, addressCommand, validateAddress } from "../machines/cluster.ts";
 import { withCommands } from "./advice.ts";
 import type { DataUsage } from "./data-limit.ts";
+import type { ApiServer } from "./handler.ts";
 import {
   type Answer,
   type ApiContext,
   type ApiRequest,
   done,
   type Handlers,
-  type KeyValueServer,
   leaderHint,
   malformed,
-  stateAndStatus,
 } from "./handler.ts";
 import type { AnswerTo, operations } from "./operations.ts";
 import { overviewOf } from "./overview.ts";
@@ -42,10 +43,12 @@ export const clusterHandlers: Handlers<Cluster> = {
       const { voters, outgoingVoters } = yield* leaderConfiguration(server);
       if (outgoingVoters.includes(id) && !voters.includes(id))
         return yield* new Problem({ code: "change-in-progress", detail: leavingText(id) });
-      const listed = (yield* server.stale).addresses.get(id);
+      const listed = server.stale().addresses.get(id);
       // Unless it moves a voter, the call says that this server serves.
       if (voters.includes(id) && listed?.peer === peer && listed.client === client)
-        yield* server.addMember(id, peer, { ...ONCE, force, waitMs: request.progressAfter });
+        yield* effectOf(
+          server.addMember(id, peer, { ...ONCE, force, waitMs: request.progressAfter }),
+        );
       yield* enter(server, member, force);
       return done;
     }),
@@ -55,22 +58,23 @@ export const clusterHandlers: Handlers<Cluster> = {
   transfer,
   snapshot,
   backup: ({ server, cluster }) =>
-    Effect.map(Effect.andThen(server.read, stateAndStatus(server)), ([state, at]) =>
-      server.inner.pace(backupOf(cluster, state, at)),
+    Effect.map(effectOf(server.read), () =>
+      server.backupSource.pace(backupOf(cluster, server.stale(), server.status())),
     ),
 };
 
 function status(context: ApiContext): Answer<AnswerTo<Cluster["status"]>> {
   const disk = context.disk();
   const expiry = context.expiry();
-  return Effect.map(stateAndStatus(context.server), ([state, { leaderId, ...fields }]) => ({
+  const { leaderId, ...fields } = context.server.status();
+  return Effect.sync(() => ({
     ...fields,
     ...(fields.trouble !== undefined && { trouble: withCommands(fields.trouble) }),
     ...(fields.alarms !== undefined && { alarms: fields.alarms.map(withCommands) }),
     version: VERSION,
-    leader: leaderHint(context, state, leaderId),
+    leader: leaderHint(context, leaderId),
     ...(disk === null ? {} : { disk }),
-    data: inWholeBytes(context.dataLimit.usageIn(state)),
+    data: inWholeBytes(context.dataLimit.usageIn(context.server.stale())),
     ...(expiry === null ? {} : { certificateExpires: new Date(expiry).toISOString() }),
   }));
 }
@@ -82,10 +86,10 @@ function inWholeBytes({ bytes, maxBytes }: DataUsage): DataUsage {
 
 /** Until a server has the address book, it lists its configured addresses. */
 function members({ server, knownAddresses }: ApiContext): Answer<AnswerTo<Cluster["members"]>> {
-  return Effect.gen(function* () {
-    const [{ addresses: book }, { configuration, leaderId }] = yield* stateAndStatus(server);
-    const returning = returningNames((yield* server.inner.route).configuration);
-    const isStale = leaderId === null || server.inner.whyNot("ready") !== null;
+  return Effect.sync(() => {
+    const [{ addresses: book }, { configuration, leaderId }] = [server.stale(), server.status()];
+    const returning = returningNames(server.route().configuration);
+    const isStale = leaderId === null || server.whyNot("ready") !== null;
     const isNew = configuration.voters.length === 0;
     const addresses = [...new Map([...knownAddresses, ...book])]
       .filter(([id]) => isNew || isMember(configuration, id))
@@ -101,10 +105,10 @@ function members({ server, knownAddresses }: ApiContext): Answer<AnswerTo<Cluste
 
 function snapshot({ server }: ApiContext): Answer<AnswerTo<Cluster["snapshot"]>> {
   return Effect.gen(function* () {
-    const { id, configuration } = yield* server.status;
+    const { id, configuration } = server.status();
     if (configuration.voters.length === 0)
       return yield* new Problem({ code: "not-ready", detail: `${id} has not joined yet` });
-    const { lastIndex, lastTerm } = yield* server.takeSnapshot;
+    const { lastIndex, lastTerm } = yield* effectOf(server.takeSnapshot);
     return { lastIndex, lastTerm };
   });
 }
@@ -126,8 +130,8 @@ function memberOf({ body }: ApiRequest): Effect.Effect<Member, Problem> {
 }
 
 /** The present members. Fails if this server is not the leader. */
-const leaderConfiguration = (server: KeyValueServer): Effect.Effect<Configuration, RequestError> =>
-  Effect.map(Effect.andThen(server.read, server.status), ({ configuration }) => configuration);
+const leaderConfiguration = (server: ApiServer): Effect.Effect<Configuration, RequestError> =>
+  Effect.map(effectOf(server.read), () => server.status().configuration);
 
 const leavingText = (id: ServerId): string => `${id} is leaving the voters`;
 
@@ -143,22 +147,22 @@ const ONCE: MemberOptions = { waitMs: 0, mayShareAddress: true };
  * the URL.
  */
 export const enter = Effect.fnUntraced(function* (
-  server: ApiContext["server"],
+  server: ApiServer,
   { id, ...place }: Member,
   force = false,
 ): Effect.fn.Return<void, RequestError> {
   const members = yield* leaderConfiguration(server);
-  const listed = (yield* server.stale).addresses.get(id);
+  const listed = server.stale().addresses.get(id);
   const hasMoved = listed && listed.peer !== place.peer && parseAddress(place.peer) !== null;
   if (!isMember(members, id))
-    yield* server.addMember(id, place.peer, { ...ONCE, force, learner: true });
+    yield* effectOf(server.addMember(id, place.peer, { ...ONCE, force, learner: true }));
   else if (hasMoved || members.learners.includes(id))
-    yield* server.moveMember(id, place.peer, ONCE);
+    yield* effectOf(server.moveMember(id, place.peer, ONCE));
   // A learner that has lost its disk needs a new id.
   if (members.learners.includes(id))
-    yield* server.addMember(id, place.peer, { ...ONCE, force, learner: true });
+    yield* effectOf(server.addMember(id, place.peer, { ...ONCE, force, learner: true }));
   if (listed?.peer === place.peer && listed.client === place.client) return;
-  const proposed = server.propose(addressCommand(id, place));
+  const proposed = effectOf(server.propose(addressCommand(id, place)));
   const response = yield* Effect.mapError(proposed, inDoubt(`${id} is a member`));
   if (response.kind === "refused")
     return yield* inDoubt(`${id} is a member`)({ message: response.detail });
@@ -172,7 +176,7 @@ function ofMember(change: "promoteMember" | "removeMember", what: string) {
     const members = yield* leaderConfiguration(server);
     if (!isMember(members, id)) return yield* notFound(`${id} is not a ${what}`);
     const waitMs = change === "promoteMember" ? request.progressAfter : 0;
-    return yield* Effect.as(server[change](id, { ...ONCE, force, waitMs }), done);
+    return yield* Effect.as(effectOf(server[change](id, { ...ONCE, force, waitMs })), done);
   });
 }
 
@@ -184,7 +188,9 @@ function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof
     const member = yield* memberOf(request);
     const { id, peer } = member;
     if (id === old) {
-      yield* server.replaceMember(id, id, peer, { ...ONCE, force, waitMs: request.progressAfter });
+      yield* effectOf(
+        server.replaceMember(id, id, peer, { ...ONCE, force, waitMs: request.progressAfter }),
+      );
       yield* Effect.mapError(enter(server, member, force), inDoubt(`${id} is back`));
       return done;
     }
@@ -193,8 +199,11 @@ function replaceMember({ server }: ApiContext, request: OfMember): Answer<typeof
     yield* enter(server, member, force);
     const options = { ...ONCE, force, waitMs: Math.max(0, giveUpAt - performance.now()) };
     const replaced = members.voters.includes(id)
-      ? Effect.andThen(server.promoteMember(id, options), server.removeMember(old, options))
-      : server.replaceMember(old, id, peer, options);
+      ? Effect.andThen(
+          effectOf(server.promoteMember(id, options)),
+          effectOf(server.removeMember(old, options)),
+        )
+      : effectOf(server.replaceMember(old, id, peer, options));
     return yield* Effect.mapError(
       Effect.as(replaced, done),
       inDoubt(`${id} was added as a learner`),
@@ -228,13 +237,13 @@ function transfer(
       return yield* malformed("to: expected the name of a server");
     }
     yield* leaderConfiguration(server);
-    const status = yield* server.status;
+    const status = server.status();
     const to = asked ?? successorOf(status);
     if (to === null) {
       const detail = "there is no other voter";
       return yield* new Problem({ code: "not-a-voter", detail });
     }
-    yield* server.transfer(to).pipe(
+    yield* effectOf(server.transfer(to)).pipe(
       Effect.catchTag("Refused", (error) => {
         return Effect.fail(transferProblem(error, to, status.configuration) ?? error);
       }),

@@ -5,12 +5,13 @@
  */
 
 import * as Effect from "effect/Effect";
-import * as Exit from "effect/Exit";
-import { type InnerServer, submitOf } from "../../shell/interfaces/internals.ts";
+import { effectOf } from "../../shell/embed/effect-server.ts";
+import type { RequestError } from "../../shell/interfaces/errors.ts";
 import { type LogFunction, throttled } from "../../shell/interfaces/log.ts";
-import type { RequestError } from "../../shell/interfaces/server.ts";
 import { MAX_SNAPSHOT_BYTES } from "../../shell/interfaces/snapshot-source.ts";
+import type { Result } from "../../shell/interfaces/task.ts";
 import { heapLimit, roomForData } from "../../shell/metrics/heap-rule.ts";
+import type { PlainServer } from "../../shell/runtime/plain-server.ts";
 import { sessionOf } from "../../state-machine/session-table.ts";
 import type { ClusterResponse, ClusterState } from "../machines/cluster.ts";
 import { mostSizeOf, sizeOf } from "../machines/data-size.ts";
@@ -21,8 +22,8 @@ import type { Proposal } from "./writes.ts";
 
 type State = ClusterState<KeyValueState>;
 type Response = ClusterResponse<KeyValueResponse>;
-type Server = InnerServer<State, Response>;
-export type Outcome = Exit.Exit<Response, Problem | RequestError>;
+type Server = Pick<PlainServer<State, Response>, "route" | "read" | "stale" | "propose">;
+export type Outcome = Result<Response, Problem | RequestError>;
 
 /** The size of the key of `command` if that succeeds. An increment counts as a new counter. */
 function sizeAfter(command: KeyValueCommand, measure: typeof sizeOf): number {
@@ -140,17 +141,18 @@ export class DataLimit {
 
   /** `ready` and `submit` for a single write. */
   propose(server: Server, proposal: Proposal): Effect.Effect<Response, Problem | RequestError> {
-    const submitted = Effect.callback<Response, Problem | RequestError>((resume) =>
-      this.submit(server, proposal, resume),
+    const submitted = effectOf<Response, Problem | RequestError>(
+      (answer) => void this.submit(server, proposal, answer),
     );
     return Effect.andThen(this.ready(server), submitted);
   }
 
   /** Call this before `submit`. A new leader knows its data only once it has applied its log. */
   ready(server: Server): Effect.Effect<void, Problem> {
-    return Effect.flatMap(server.inner.route, ({ role, term }) => {
+    return Effect.suspend(() => {
+      const { role, term } = server.route();
       if (role !== "leader" || term === this.#currentIn) return Effect.void;
-      return Effect.mapBoth(server.read, {
+      return Effect.mapBoth(effectOf(server.read), {
         onSuccess: () => {
           this.#currentIn = term;
         },
@@ -163,11 +165,11 @@ export class DataLimit {
   submit(server: Server, proposal: Proposal, answer: (outcome: Outcome) => void): void {
     const write = new Write(proposal);
     const refusal = this.#refusalOf(server, write);
-    if (refusal !== null) return answer(Exit.fail(refusal));
+    if (refusal !== null) return answer({ error: refusal });
     this.#underWay.add(write);
     this.#bytesUnderWay += write.mostSize;
     this.#forecast?.add(write);
-    submitOf(server.propose)(proposal.text, (outcome) => {
+    server.propose(proposal.text)((outcome) => {
       this.#underWay.delete(write);
       this.#bytesUnderWay -= write.mostSize;
       this.#forecast = null;
@@ -183,7 +185,7 @@ export class DataLimit {
 
   /** Why there is no room for `write`; null if there is. */
   #refusalOf(server: Server, write: Write): Problem | null {
-    const state = Effect.runSync(server.stale);
+    const state = server.stale();
     const maxBytes = this.#maxBytesAt(state);
     if (bytesIn(state) + this.#bytesUnderWay + write.mostSize <= maxBytes) return null;
     if (write.size <= presentSize(state, write.proposal.command.key)) return null;
@@ -194,7 +196,7 @@ export class DataLimit {
     // A retry must get the answer of its first attempt, which may have taken the last room.
     if (this.#forecast.isRetry(write.proposal)) return null;
     // The data of another server may be old, and that server refuses each write anyway.
-    if (Effect.runSync(server.inner.route).role !== "leader") return null;
+    if (server.route().role !== "leader") return null;
     const what = `would add ${growth} bytes to ${bytes} bytes of data`;
     const why = `${what}, and the limit is ${maxBytes}${this.#adviceAt(maxBytes)}`;
     const facts = { bytes, maxBytes };

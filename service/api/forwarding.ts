@@ -8,9 +8,10 @@ import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
 import { Finite, String as Text, Unknown } from "effect/Schema";
 import { isMember } from "../../kernel/index.ts";
-import type { Route } from "../../shell/interfaces/internals.ts";
+import { effectOf } from "../../shell/embed/effect-server.ts";
+import type { RequestError } from "../../shell/interfaces/errors.ts";
 import type { AnswerPeer } from "../../shell/interfaces/link.ts";
-import type { RequestError } from "../../shell/interfaces/server.ts";
+import type { Route } from "../../shell/interfaces/status.ts";
 import { nameOf } from "../../shell/participation/names.ts";
 import { askLeader, leaderToAsk } from "../../shell/runtime/forwarding.ts";
 import { limited } from "./batch.ts";
@@ -66,7 +67,7 @@ export function forwarding(named: Named): Handler<Operation> {
     if (peers === null) return handler(context, request);
     const attempt = (route: Route, asked = request) => askOnce(named, context, peers, route, asked);
     // A change of the members has several steps, and a transfer is a handover itself.
-    if (operation.role === "admin") return Effect.flatMap(server.inner.route, (it) => attempt(it));
+    if (operation.role === "admin") return Effect.suspend(() => attempt(server.route()));
     if (operation !== operations.keys.batch)
       return writeAcrossLeaderChange(context, request, attempt);
     const ofBatch = attempt as (route: Route, asked: ApiRequest) => Answer<never>;
@@ -88,10 +89,10 @@ function askOnce(
     return handler(context, request);
   }
   const { query, idempotencyKey, atLeader, progressAfter: patience, ...rest } = request;
-  atLeader?.(leaderHint(context, Effect.runSync(server.stale), nameOf(leaderId))?.url ?? null);
+  atLeader?.(leaderHint(context, nameOf(leaderId))?.url ?? null);
   const key = idempotencyKey === undefined ? {} : { idempotencyKey };
   const asked: typeof Forwarded.Type = { name, query: `${query}`, patience, ...rest, ...key };
-  return askLeader(server.inner.route, peers, leaderId, asked).pipe(
+  return effectOf(askLeader(server, peers, leaderId, asked)).pipe(
     // It was not sent, so nothing happened.
     Effect.catchTag("TransportError", ({ message }) => {
       const detail = `${leaderId} leads, but does not take requests from ${route.id}: ${message}`;
@@ -114,7 +115,7 @@ export function askPeer(
   if (peers === null) return Effect.succeed(null);
   const times = { patience: TIMEOUT_MS, timeout: TIMEOUT_MS };
   const asked: typeof Forwarded.Type = { name, params: {}, query: "", body, ...times };
-  return peers.ask(id, asked).pipe(
+  return effectOf(peers.ask(id, asked)).pipe(
     Effect.flatMap((answer) => outcomeOf(answer, id)),
     Effect.timeout(TIMEOUT_MS),
     Effect.orElseSucceed(() => null),
@@ -144,8 +145,9 @@ export function answerForwarded(
 ): AnswerPeer {
   const refusal = (code: ProblemCode, detail: string): Effect.Effect<typeof Answered.Type> =>
     Effect.succeed({ code, detail: nameOf(detail) });
-  return (peer, asked) =>
-    Effect.flatMap(context.server.inner.route, ({ id, leaderId, configuration }) => {
+  const answerOf = (peer: string, asked: unknown): Effect.Effect<typeof Answered.Type> =>
+    Effect.suspend(() => {
+      const { id, leaderId, configuration } = context.server.route();
       const read = readForwarded(asked);
       if (Result.isFailure(read)) return refusal("malformed", read.failure.message);
       const { name } = read.success;
@@ -173,6 +175,7 @@ export function answerForwarded(
       const free = Effect.sync(() => waiting.release(peer, cost));
       return Effect.ensuring(answered(context, { ...known, handler }, read.success), free);
     });
+  return (peer, asked, reply) => void Effect.runFork(Effect.map(answerOf(peer, asked), reply));
 }
 
 function answered(

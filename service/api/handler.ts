@@ -2,14 +2,11 @@
 
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
-import type { InnerServer } from "../../shell/interfaces/internals.ts";
+import type { Server } from "../../shell/embed/effect-server.ts";
+import type { RequestError } from "../../shell/interfaces/errors.ts";
 import type { PeerRequests } from "../../shell/interfaces/link.ts";
-import {
-  type Membership,
-  type RequestError,
-  removalText,
-  type Server,
-} from "../../shell/interfaces/server.ts";
+import { removalText } from "../../shell/interfaces/status.ts";
+import type { PlainServer } from "../../shell/runtime/plain-server.ts";
 import type { Address, ClusterResponse, ClusterState } from "../machines/cluster.ts";
 import type { KeyValueResponse, KeyValueState } from "../machines/key-value.ts";
 import type { KeyValueLimits } from "../machines/key-value-command.ts";
@@ -21,9 +18,10 @@ import { type LeaderHint, Problem } from "./problem.ts";
 
 export type KeyValueServer = Server<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>>;
 
+export type ApiServer = PlainServer<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>>;
+
 export interface ApiContext extends Omit<MetricSources, "data"> {
-  readonly server: InnerServer<ClusterState<KeyValueState>, ClusterResponse<KeyValueResponse>> &
-    Membership;
+  readonly server: ApiServer;
   readonly cluster: string;
   readonly keyValueLimits: KeyValueLimits;
   readonly dataLimit: DataLimit;
@@ -74,18 +72,13 @@ export function malformed(detail: string): Effect.Effect<never, Problem> {
   return Effect.fail(new Problem({ code: "malformed", detail }));
 }
 
-/** The state as this server has it, and its status at the same moment. */
-export function stateAndStatus(server: KeyValueServer) {
-  return Effect.zip(server.stale, server.status);
-}
-
 /** Where server `id` is, as far as this server knows. */
 export function leaderHint(
-  { knownAddresses }: ApiContext,
-  { addresses }: ClusterState<unknown>,
+  { knownAddresses, server }: ApiContext,
   id: ServerId | null,
 ): LeaderHint | null {
   if (id === null) return null;
+  const { addresses } = server.stale();
   return { id, url: (addresses.get(id) ?? knownAddresses.get(id))?.client ?? null };
 }
 
@@ -95,8 +88,8 @@ export function explained(
   problem: Problem,
 ): readonly [problem: Problem, leader: LeaderHint | null] {
   if (problem.code !== "not-leader") return [problem, null];
-  const [state, status] = Effect.runSync(stateAndStatus(context.server));
+  const status = context.server.status();
   const { id, leaderId, removedAt } = status;
-  if (removedAt === null) return [problem, leaderHint(context, state, leaderId)];
+  if (removedAt === null) return [problem, leaderHint(context, leaderId)];
   return [new Problem({ code: problem.code, detail: `${id} ${removalText(status)}` }), null];
 }

@@ -1,9 +1,16 @@
 /** Requests on keys wait for the next leader, so that a deploy fails none. */
+
+import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
-import type { Route } from "../../shell/interfaces/internals.ts";
-import { NotLeader, Refused, type RequestError } from "../../shell/interfaces/server.ts";
+import * as Exit from "effect/Exit";
+import * as Option from "effect/Option";
+import { effectOf } from "../../shell/embed/effect-server.ts";
+import type { RequestError } from "../../shell/interfaces/errors.ts";
+import { NotLeader, Refused } from "../../shell/interfaces/errors.ts";
+import type { Route } from "../../shell/interfaces/status.ts";
+import type { Task } from "../../shell/interfaces/task.ts";
 import { nameOf } from "../../shell/participation/names.ts";
-import { retryAcrossLeaderChange } from "../../shell/runtime/forwarding.ts";
+import { acrossHandover } from "../../shell/runtime/handover.ts";
 import { type Result, type Results, resultOf } from "./batch.ts";
 import type { Answer, ApiContext, ApiRequest } from "./handler.ts";
 import { operations } from "./operations.ts";
@@ -18,7 +25,11 @@ const CAUSES = new Map<string, RequestError>([
 /** The leader did not get the request. If it still leads, the client should soon hear where. */
 export class Unreached extends Problem {}
 
-function causeOf(error: Problem | RequestError, { leaderId }: Route): RequestError | null {
+function causeOf(
+  failure: Cause.Cause<Problem | RequestError>,
+  { leaderId }: Route,
+): RequestError | null {
+  const error = Option.getOrNull(Cause.findErrorOption(failure));
   if (error instanceof Unreached) return new NotLeader({ leaderId: nameOf(leaderId) });
   return error instanceof Problem ? (CAUSES.get(error.code) ?? null) : error;
 }
@@ -34,7 +45,15 @@ export function writeAcrossLeaderChange<A>(
   request: ApiRequest,
   attempt: (route: Route) => Answer<A>,
 ): Answer<A> {
-  return retryAcrossLeaderChange(context.server, attempt, patienceOf(context, request), causeOf);
+  const task =
+    (route: Route): Task<A, Cause.Cause<Problem | RequestError>> =>
+    (answer) =>
+      Effect.runCallback(attempt(route), {
+        onExit: (exit) =>
+          answer(Exit.isSuccess(exit) ? { value: exit.value } : { error: exit.cause }),
+      });
+  const call = acrossHandover(context.server, patienceOf(context, request), task, causeOf);
+  return Effect.catch(effectOf(call), Effect.failCause);
 }
 
 /** Repeats only the commands of a batch that were refused: the others may have taken effect. */

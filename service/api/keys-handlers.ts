@@ -1,18 +1,19 @@
 /** Operations on keys, and sessions for them. */
 
 import * as Effect from "effect/Effect";
-import { readAcrossLeaderChange } from "../../shell/runtime/forwarding.ts";
+import { effectOf } from "../../shell/embed/effect-server.ts";
+import { readAcrossHandover } from "../../shell/runtime/handover.ts";
 import { openSession } from "../../state-machine/index.ts";
 import type { ClusterState } from "../machines/cluster.ts";
 import { getKey, type KeyValueState, listKeys } from "../machines/key-value.ts";
 import { validateCommand } from "../machines/key-value-command.ts";
 import { batch } from "./batch.ts";
+import type { ApiServer } from "./handler.ts";
 import {
   type Answer,
   type ApiContext,
   type ApiRequest,
   type Handlers,
-  type KeyValueServer,
   malformed,
 } from "./handler.ts";
 import { patienceOf } from "./handover.ts";
@@ -32,7 +33,7 @@ export const keysHandlers: Handlers<Keys> = {
   increment: (context, request) =>
     write(context, request, { op: "increment", ...request.params, ...request.body }),
   openSession: ({ server }) =>
-    Effect.flatMap(server.propose(openSession), (response) =>
+    Effect.flatMap(effectOf(server.propose(openSession)), (response) =>
       response.kind === "opened"
         ? Effect.succeed({ client: response.client })
         : Effect.fail(unexpected(response)),
@@ -53,36 +54,31 @@ function get(context: ApiContext, request: ApiRequest<Keys["get"]>): Answer<Answ
 }
 
 /** Servers that have learnt the commit index since their start. */
-const caughtUp = new WeakSet<KeyValueServer>();
+const caughtUp = new WeakSet<ApiServer>();
 
 /**
  * The state of this server, which may be old. After a start a server does not know which entries of
  * its log are committed. Until it hears that, its state may lack everything.
  */
 function staleOf({ server }: ApiContext): Answer<ClusterState<KeyValueState>> {
-  return Effect.flatMap(
-    Effect.zip(server.status, server.counters),
-    ([{ id, appliedIndex, lastIndex }, { entries_applied: applied = 0 }]) => {
-      // Its state may be wrong, not only old.
-      const trouble = server.inner.whyNot("forward")?.message ?? null;
-      if (trouble !== null) return Effect.fail(new Problem({ code: "stopped", detail: trouble }));
-      if (applied === 0 && (lastIndex === 0 || appliedIndex < lastIndex) && !caughtUp.has(server)) {
-        const detail = `${id} has heard no leader since its start, so its keys are not loaded yet`;
-        return Effect.fail(new Problem({ code: "not-ready", detail }));
-      }
-      caughtUp.add(server);
-      return server.stale;
-    },
-  );
+  const { appliedIndex, lastIndex } = server.route();
+  const { entries_applied: applied = 0 } = server.counters();
+  // Its state may be wrong, not only old.
+  const trouble = server.whyNot("forward")?.message ?? null;
+  if (trouble !== null) return Effect.fail(new Problem({ code: "stopped", detail: trouble }));
+  if (applied === 0 && (lastIndex === 0 || appliedIndex < lastIndex) && !caughtUp.has(server)) {
+    const detail = `${server.id} has heard no leader since its start, so its keys are not loaded yet`;
+    return Effect.fail(new Problem({ code: "not-ready", detail }));
+  }
+  caughtUp.add(server);
+  return Effect.succeed(server.stale());
 }
 
 function stateFor(context: ApiContext, request: ApiRequest): Answer<ClusterState<KeyValueState>> {
   const consistency = request.query.get("consistency") ?? "linearizable";
   if (consistency === "linearizable" || (consistency === "lease" && context.leases))
-    return readAcrossLeaderChange(
-      context.server,
-      patienceOf(context, request),
-      context.server.read,
+    return effectOf(
+      readAcrossHandover(context.server, patienceOf(context, request), context.server.read),
     );
   if (consistency === "stale") return staleOf(context);
   if (consistency !== "lease") {

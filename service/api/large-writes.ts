@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect";
 import { FifoSemaphore } from "../../shell/interfaces/fifo-semaphore.ts";
 import type { Answer } from "./handler.ts";
 import { LoadShedder } from "./load-shedder.ts";
+import { withPermits } from "./permits.ts";
 import { Problem } from "./problem.ts";
 
 const WINDOW_BYTES = 1 << 22;
@@ -38,7 +39,7 @@ export class LargeWrites {
       const forget = Effect.sync(() => {
         if (this.#windows.get(client)?.permits.claimed === 0) this.#windows.delete(client);
       });
-      return window.permits.use(bytes, begin).pipe(
+      return withPermits(window.permits, bytes, begin).pipe(
         Effect.onInterrupt(() => Effect.sync(() => window.shedder.abandoned())),
         Effect.ensuring(forget),
       );

@@ -2,7 +2,7 @@
 
 import * as Effect from "effect/Effect";
 import { askPeer } from "./forwarding.ts";
-import { type Answer, type ApiContext, leaderHint, stateAndStatus } from "./handler.ts";
+import { type Answer, type ApiContext, leaderHint } from "./handler.ts";
 import type { AnswerTo, operations } from "./operations.ts";
 
 type Cluster = typeof operations.cluster;
@@ -16,7 +16,7 @@ export function overviewOf(
   own: Answer<AnswerTo<Cluster["status"]>>,
 ): Answer<Overview> {
   return Effect.gen(function* () {
-    const [state, { id: self, configuration }] = yield* stateAndStatus(context.server);
+    const { id: self, configuration } = context.server.status();
     const { voters, outgoingVoters, learners } = configuration;
     const members = [...new Set([...voters, ...outgoingVoters, ...learners, self])].sort();
     const ownStatus = yield* own;
@@ -30,7 +30,7 @@ export function overviewOf(
     const events = answers.flatMap(([, it]) => it?.events ?? []);
     return {
       servers: members.map((id, at) => {
-        const url = leaderHint(context, state, id)?.url ?? null;
+        const url = leaderHint(context, id)?.url ?? null;
         return { id, url, status: answers[at]?.[0] ?? null };
       }),
       events: events.toSorted((a, b) => (a.time < b.time ? -1 : 1)).slice(-MAX_EVENTS),

@@ -10,9 +10,10 @@ import { createSecureContext } from "node:tls";
 import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import type * as Scope from "effect/Scope";
-import { socketFields } from "../../shell/interfaces/error-fields.ts";
+import type { Membership } from "../../shell/embed/effect-server.ts";
+import type { Stopped } from "../../shell/interfaces/errors.ts";
+import { socketFields } from "../../shell/interfaces/errors.ts";
 import type { PeerRequests } from "../../shell/interfaces/link.ts";
-import type { Membership } from "../../shell/interfaces/server.ts";
 import { validatePem, validateReplacement } from "../../shell/transport/certificates.ts";
 import { isLoopback } from "../../shell/transport/options.ts";
 import { holdPort, listen } from "../../shell/transport/transport.ts";
@@ -111,7 +112,7 @@ export interface ApiOptions {
   readonly expiry?: ApiContext["expiry"];
 }
 
-type OwnOptions = ApiOptions & Pick<ApiContext, "server" | "dataLimit">;
+type OwnOptions = Omit<ApiOptions, "server"> & Pick<ApiContext, "server" | "dataLimit">;
 
 /** A running API. */
 export interface ServedApi {
@@ -182,7 +183,7 @@ export function serveApi(options: OwnOptions): Effect.Effect<ServedApi, ApiError
     yield* checkOptions(options);
     const connections = new Connections({ ...apiLimits, ...options.limits }.maxConnections);
     let authorize = makeAuthorize(tokens);
-    const dispatch = yield* dispatchOf(options, connections, (...asked) => authorize(...asked));
+    const dispatch = dispatchOf(options, connections, (...asked) => authorize(...asked));
     const http = yield* Effect.acquireRelease(
       Effect.sync(() =>
         httpServer(options)
@@ -214,63 +215,51 @@ export function serveApi(options: OwnOptions): Effect.Effect<ServedApi, ApiError
   });
 }
 
-function dispatchOf(
-  options: OwnOptions,
-  connections: Connections,
-  authorize: Authorize,
-): Effect.Effect<Dispatch, never, Scope.Scope> {
-  return Effect.gen(function* () {
-    const { server } = options;
-    const limits = { ...apiLimits, ...options.limits };
-    let stopped: string | null = null;
-    yield* server.failed.pipe(
-      Effect.tap(({ message }) =>
-        Effect.sync(() => {
-          // Later lines are a stack trace, which is for the log only.
-          stopped = message.split("\n", 1)[0] as string;
-        }),
-      ),
-      Effect.forkScoped,
-    );
-    const knownAddresses = options.knownAddresses ?? new Map();
-    const advertised = function* (): Generator<string> {
-      const { addresses } = Effect.runSync(server.stale);
-      for (const { client } of [...addresses.values(), ...knownAddresses.values()]) yield client;
-    };
-    const context: ApiContext = {
-      server,
-      cluster: options.cluster ?? "quorate",
-      keyValueLimits: options.keyValueLimits ?? keyValueLimits,
-      dataLimit: options.dataLimit,
-      knownAddresses,
-      peers: options.peers ?? null,
-      leases: options.leases ?? false,
-      handoverMs: options.handoverMs ?? 0,
-      disk: options.disk ?? (() => null),
-      expiry: options.expiry ?? (() => null),
-      http: new HttpMetrics(),
-      events: options.events ?? (() => []),
-      upToDate: makeUpToDate(server),
-      stopped: () => stopped,
-    };
-    // With less than a follower admits, one of its clients could take the room of the others.
-    const ofFollowers = new ClientQuota(Infinity, limits.maxConcurrent);
-    options.peers?.serve(answerForwarded(context, named, ofFollowers));
-    const hosts = [...(options.allowedHosts ?? []), options.listen.host];
-    return makeDispatch({
-      context,
-      connections,
-      authorize,
-      // A page has no token, so names matter only without them.
-      isAllowedHost:
-        (options.tokens ?? []).length > 0 ? null : makeIsAllowedHost(hosts, advertised),
-      takeToken: limits.rate === null ? null : makeRateLimit(limits.rate),
-      waiting: new ClientQuota(limits.maxConcurrent),
-      bytes: new ClientQuota(MAX_BYTES),
-      largeWrites: new LargeWrites(),
-      maxBodyBytes: limits.maxBodyBytes,
-      timeout: limits.timeout,
-    });
+function dispatchOf(options: OwnOptions, connections: Connections, authorize: Authorize): Dispatch {
+  const { server } = options;
+  const limits = { ...apiLimits, ...options.limits };
+  let stopped: Stopped | undefined;
+  server.failed.then((reason) => {
+    stopped = reason;
+  });
+  const knownAddresses = options.knownAddresses ?? new Map();
+  const advertised = function* (): Generator<string> {
+    const { addresses } = server.stale();
+    for (const { client } of [...addresses.values(), ...knownAddresses.values()]) yield client;
+  };
+  const context: ApiContext = {
+    server,
+    cluster: options.cluster ?? "quorate",
+    keyValueLimits: options.keyValueLimits ?? keyValueLimits,
+    dataLimit: options.dataLimit,
+    knownAddresses,
+    peers: options.peers ?? null,
+    leases: options.leases ?? false,
+    handoverMs: options.handoverMs ?? 0,
+    disk: options.disk ?? (() => null),
+    expiry: options.expiry ?? (() => null),
+    http: new HttpMetrics(),
+    events: options.events ?? (() => []),
+    upToDate: makeUpToDate(server),
+    // Later lines are a stack trace, which is for the log only.
+    stopped: () => stopped?.message.split("\n", 1)[0] ?? null,
+  };
+  // With less than a follower admits, one of its clients could take the room of the others.
+  const ofFollowers = new ClientQuota(Infinity, limits.maxConcurrent);
+  options.peers?.serve(answerForwarded(context, named, ofFollowers));
+  const hosts = [...(options.allowedHosts ?? []), options.listen.host];
+  return makeDispatch({
+    context,
+    connections,
+    authorize,
+    // A page has no token, so names matter only without them.
+    isAllowedHost: (options.tokens ?? []).length > 0 ? null : makeIsAllowedHost(hosts, advertised),
+    takeToken: limits.rate === null ? null : makeRateLimit(limits.rate),
+    waiting: new ClientQuota(limits.maxConcurrent),
+    bytes: new ClientQuota(MAX_BYTES),
+    largeWrites: new LargeWrites(),
+    maxBodyBytes: limits.maxBodyBytes,
+    timeout: limits.timeout,
   });
 }
 

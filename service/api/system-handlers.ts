@@ -1,20 +1,14 @@
 /** Operational endpoints: health and readiness probes, metrics, and the API description. */
 import * as Effect from "effect/Effect";
-import type { Route } from "../../shell/interfaces/internals.ts";
-import type { RunningServer } from "../../shell/interfaces/server.ts";
-import { metricsOf } from "../../shell/metrics/server-metrics.ts";
+import { effectOf } from "../../shell/embed/effect-server.ts";
+import type { Route } from "../../shell/interfaces/status.ts";
 import { whyNotBack } from "../../shell/participation/messages.ts";
 import { PROTOCOL_VERSION } from "../../shell/transport/frames.ts";
 import { VERSION } from "../../shell/version.ts";
 import { clusterPage } from "./cluster-page.ts";
 import { documentPage, openApi } from "./document.ts";
-import {
-  type Answer,
-  type ApiContext,
-  done,
-  type Handlers,
-  type KeyValueServer,
-} from "./handler.ts";
+import type { ApiServer } from "./handler.ts";
+import { type Answer, type ApiContext, done, type Handlers } from "./handler.ts";
 import { serviceMetrics } from "./metrics.ts";
 import type { operations } from "./operations.ts";
 import { Problem } from "./problem.ts";
@@ -22,22 +16,19 @@ import { Problem } from "./problem.ts";
 export const systemHandlers: Handlers<typeof operations.system> = {
   health,
   ready: (context) =>
-    Effect.flatMap(Effect.andThen(health(context), context.server.status), (status) => {
-      const leaderless = status.leaderId === null ? "no leader is known" : null;
-      const detail = context.server.inner.whyNot("ready")?.message ?? leaderless;
+    Effect.flatMap(health(context), () => {
+      const leaderless = context.server.route().leaderId === null ? "no leader is known" : null;
+      const detail = context.server.whyNot("ready")?.message ?? leaderless;
       if (detail !== null) return Effect.fail(new Problem({ code: "not-ready", detail }));
-      return Effect.andThen(context.upToDate, Effect.flatMap(context.server.inner.route, isBack));
+      return Effect.flatMap(context.upToDate, () => isBack(context.server.route()));
     }),
   version: () => Effect.succeed({ version: VERSION, protocol: PROTOCOL_VERSION }),
-  metrics: (context) => {
-    // A program may give `serveApi` a `Server` of its own.
-    const { metrics = metricsOf(context.server) } = context.server as Partial<
-      RunningServer<unknown, unknown>
-    >;
-    return Effect.map(Effect.zip(metrics, context.server.stale), ([text, state]) =>
-      serviceMetrics({ ...context, data: context.dataLimit.usageIn(state) }, text),
-    );
-  },
+  metrics: (context) =>
+    Effect.sync(() => {
+      const { server, dataLimit } = context;
+      const data = dataLimit.usageIn(server.stale());
+      return serviceMetrics({ ...context, data }, server.metrics());
+    }),
   page: () => Effect.succeed(clusterPage),
   openapi: () => Effect.sync(openApi),
   docs: () => Effect.sync(documentPage),
@@ -51,7 +42,7 @@ function isBack({ id, configuration }: Route): Answer<typeof done> {
 
 function health({ server, stopped }: ApiContext): Answer<typeof done> {
   return Effect.suspend(() => {
-    const detail = stopped() ?? server.inner.whyNot("health")?.message ?? null;
+    const detail = stopped() ?? server.whyNot("health")?.message ?? null;
     if (detail === null) return Effect.succeed(done);
     return Effect.fail(new Problem({ code: "stopped", detail }));
   });
@@ -64,12 +55,12 @@ const TIMEOUT_MS = 1000;
  * Succeeds once a ReadIndex round shows that this server is up to date. Concurrent probes share one
  * round.
  */
-export function makeUpToDate(server: KeyValueServer): Effect.Effect<void, Problem> {
-  const late = Effect.map(server.status, ({ appliedIndex }) => {
-    const lag = `it has applied entry ${appliedIndex}, and lacks later ones`;
+export function makeUpToDate(server: ApiServer): Effect.Effect<void, Problem> {
+  const late = Effect.sync(() => {
+    const lag = `it has applied entry ${server.route().appliedIndex}, and lacks later ones`;
     return `${lag}, or the leader does not answer`;
   });
-  const error = server.read.pipe(
+  const error = effectOf(server.read).pipe(
     Effect.as(null),
     Effect.catch(({ message }) => Effect.succeed(message)),
     Effect.timeoutOrElse({ duration: TIMEOUT_MS, orElse: () => late }),

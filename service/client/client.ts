@@ -6,7 +6,6 @@
 import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import type * as Scope from "effect/Scope";
-import { makeSessionPool } from "../../shell/interfaces/session-pool.ts";
 import { type AnswerTo, type Operation, operations, type Parameters } from "../api/operations.ts";
 import { inBatches } from "./batches.ts";
 import { call } from "./call.ts";
@@ -14,6 +13,7 @@ import { Endpoints } from "./endpoints.ts";
 import { Failover } from "./failover.ts";
 import { Failed, type Repeat, Unknown } from "./outcome.ts";
 import { EXPECTED_OF_TOKEN, isHeaderValue, makeSend, type Outgoing, type Send } from "./send.ts";
+import { makeSessionPool } from "./session-pool.ts";
 
 /** The options of a client. */
 export interface ClientOptions {

@@ -20,30 +20,26 @@ import type { Sealer } from "../../state-machine/seals/sealer.ts";
 import type { SnapshotTrials } from "../../state-machine/snapshot-trials.ts";
 import type { AddressBook } from "../identity/address-book.ts";
 import type { Admission } from "../interfaces/admission.ts";
+import type { StorageError } from "../interfaces/errors.ts";
 import type { LogFunction } from "../interfaces/log.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
-import type { MachineFailed, ProtectionOff, Refused } from "../interfaces/server.ts";
-import type { StorageError } from "../interfaces/services.ts";
 import type { PeerRegistry, SnapshotFiles } from "../interfaces/store.ts";
 import type { Timing } from "../interfaces/timers.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
-import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
+import type { Diagnosis } from "../participation/codes.ts";
+import type { ReceivedSnapshot } from "../runtime/snapshot-receiving.ts";
 import type { OnLeader } from "./announcements.ts";
+import type { Installed, MachineDisk } from "./machine-disk.ts";
+import type { SwitchedOff } from "./protections.ts";
 import type { ServerRequest } from "./requests.ts";
 import type { SnapshotPolicy } from "./snapshot-policy.ts";
+import type { SnapshotInput } from "./snapshots.ts";
 import type { Subscriptions } from "./subscriptions.ts";
 
 export type Input<S, R> =
   | { readonly kind: "event"; readonly event: Event }
   | { readonly kind: "request"; readonly request: ServerRequest<S, R> }
-  /** A leader's snapshot is stored. The machine has not seen it yet. */
-  | {
-      readonly kind: "snapshot-received";
-      readonly message: InstallSnapshotRequest;
-      /** Null for a machine on disk, which installs the stored file itself. */
-      readonly restoring: Restoring<S> | null;
-      readonly bytes?: number;
-    }
+  | ReceivedSnapshot<S>
   /** The write in flight is durable. */
   | { readonly kind: "written" }
   /** This server has learnt that it must not participate. */
@@ -55,22 +51,9 @@ export type Input<S, R> =
   | { readonly kind: "wake" }
   | MachineInput<S>;
 
-/** How a machine in memory gets the state of a leader's snapshot. */
-export interface Restoring<S> {
-  /** Calls the machine's `restore`. The driver does so only if the server will use the result. */
-  readonly restore: () => Restored<S>;
-  /** Called when the driver has dealt with the snapshot, with what `restore` threw, if it did. */
-  readonly done: (thrown?: { readonly error: unknown }) => void;
-}
-
 /** The inputs that concern the machine, and not the kernel. */
 export type MachineInput<S> =
-  /** `MachineDisk.install` has ended. */
-  | {
-      readonly kind: "installed";
-      readonly snapshot: Snapshot;
-      readonly result: Restored<S> | StorageError;
-    }
+  | Installed<S>
   | SnapshotInput
   /** `DriverIo.readSnapshot` has ended. */
   | {
@@ -81,25 +64,6 @@ export type MachineInput<S> =
   /** The answer to `Pacing.nextSlice`. */
   | { readonly kind: "slice" }
   | { readonly kind: "report"; readonly from: ServerId; readonly report: ReplicaReport };
-
-export type SnapshotInput =
-  /** `peer` needs an image, and the snapshot of entry `after` has none. */
-  | { readonly kind: "image-needed"; readonly peer: ServerId; readonly after: LogIndex }
-  /** The snapshot that `saveSnapshot` was given is durable. */
-  | { readonly kind: "snapshot-saved"; readonly snapshot: Snapshot; readonly bytes: number }
-  /**
-   * The snapshot was not stored, because the machine gave none, or because it is so large that no
-   * server could read it.
-   */
-  | {
-      readonly kind: "snapshot-impossible";
-      readonly failure: Refused | MachineFailed;
-      readonly code?: ErrorCode | undefined;
-    }
-  /** The machine cannot restore a peer's snapshot. */
-  | { readonly kind: "snapshot-refused"; readonly snapshot: Snapshot; readonly why: Diagnosis }
-  /** A peer's snapshot that the driver expects has not arrived whole. */
-  | { readonly kind: "snapshot-dropped"; readonly snapshot: Snapshot };
 
 /** The driver's I/O. No call blocks: outcomes come back as inputs. */
 export interface DriverIo {
@@ -134,42 +98,11 @@ export interface KernelCode {
   readonly recover: typeof recover;
 }
 
-/** What keeps a server from giving or taking images. */
-export interface ImageHealth {
-  readonly alarms: readonly Diagnosis[];
-  /** The machine gives no images, so a peer that needs one needs another leader. */
-  readonly isBroken: boolean;
-  /** Whether `peer` may get an image now. If not, the log need not be kept for that peer. */
-  mayServe(peer: ServerId): boolean;
-  /** Renews `alarms`. Returns whether the room of the stored image is needed. */
-  look(): boolean;
-}
-
-/** The I/O of a machine that keeps its state on disk. */
-export interface MachineDisk<S> {
-  /** The log may be compacted behind a snapshot without an image. */
-  readonly canSkipImage: boolean;
-  /** The machine promises that a command that throws leaves its stored index unchanged. */
-  readonly storesOnlySuccesses: boolean;
-  readonly images: ImageHealth;
-  /** As `StoredMachine.lostFile`. */
-  readonly lostFile: () => string | null;
-  readonly view: () => S;
-  /** In the place of `DriverIo.saveSnapshot`. The machine is `at` that snapshot, or ahead of it. */
-  readonly save: (snapshot: Snapshot, at: Restored<S>, isForPeer: boolean) => void;
-  readonly install: (snapshot: Snapshot) => void;
-}
-
 export interface Pacing {
   /** Milliseconds of a clock that also runs during a batch. */
   readonly stopwatch: () => number;
   /** Begins another batch, after the event loop has had its turn. */
   readonly nextSlice: () => void;
-}
-
-export interface SwitchedOff extends Omit<ProtectionOff, "risk"> {
-  /** An option has asked for just this, so it is no cause for a warning. */
-  readonly isOnPurpose: boolean;
 }
 
 export interface DriverOptions<S, R> {

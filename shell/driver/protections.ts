@@ -1,10 +1,10 @@
 /** Lists the protections that are off on this server, and logs each of them once. */
-import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { versionOf } from "../../state-machine/version.ts";
-import type { Protection, ProtectionOff } from "../interfaces/server.ts";
+import type { Admission } from "../interfaces/admission.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import type { Protection, ProtectionOff } from "../interfaces/status.ts";
+import type { View } from "../interfaces/view.ts";
 import type { Monitor } from "../replica/monitor.ts";
-import type { SwitchedOff } from "./driver-io.ts";
-import type { Shared } from "./shared.ts";
 
 /** What can happen without each protection. */
 export const RISKS: Readonly<Record<Protection, string>> = {
@@ -14,17 +14,24 @@ export const RISKS: Readonly<Record<Protection, string>> = {
   "snapshot-check": "a snapshot that loses data goes unnoticed",
 };
 
+export interface SwitchedOff extends Omit<ProtectionOff, "risk"> {
+  /** An option has asked for just this, so it is no cause for a warning. */
+  readonly isOnPurpose: boolean;
+}
+
 interface Options {
   readonly stateMachine: { readonly version?: number | undefined };
   readonly digest?: unknown;
   readonly checkSnapshots?: boolean | "round-trip";
 }
 
-export function switchedOffBy({ stateMachine, digest, checkSnapshots }: Options): SwitchedOff[] {
+export function switchedOffBy(
+  { stateMachine, digest, checkSnapshots }: Options,
+  isStored: boolean,
+): SwitchedOff[] {
   const off: SwitchedOff[] = [];
   const note = (protection: Protection, cause: string, isOnPurpose: boolean): void =>
     void off.push({ protection, cause, isOnPurpose });
-  const isStored = isStoredMachine(stateMachine);
   if (digest === false) note("state-comparison", "the option `digest` is false", true);
   if ((stateMachine.version ?? 0) !== versionOf(stateMachine))
     note("machine-version", "it is no whole number from 0", false);
@@ -37,19 +44,25 @@ export function switchedOffBy({ stateMachine, digest, checkSnapshots }: Options)
   return off;
 }
 
+export interface ProtectionsHost<S, R> {
+  readonly core: Pick<View, "state">;
+  readonly monitor: Monitor<S, R>;
+  readonly admission: Pick<Admission, "whyUnchecked">;
+  readonly switchedOff: readonly SwitchedOff[];
+  readonly log: LogFunction;
+}
+
 export class Protections<S, R> {
-  readonly #shared: Shared<S, R>;
-  readonly #monitor: Monitor<S, R>;
+  readonly #host: ProtectionsHost<S, R>;
   /** The protections that were off when this server last looked. */
   #logged: readonly ProtectionOff[] = [];
 
-  constructor(shared: Shared<S, R>, monitor: Monitor<S, R>) {
-    this.#shared = shared;
-    this.#monitor = monitor;
+  constructor(host: ProtectionsHost<S, R>) {
+    this.#host = host;
   }
 
   get off(): readonly ProtectionOff[] {
-    const { switchedOff, admission } = this.#shared.options;
+    const { switchedOff, admission } = this.#host;
     const found: { readonly [P in Protection]?: string | null } = {
       identity: admission.whyUnchecked,
       "state-comparison": this.#whyNoComparison(),
@@ -64,14 +77,12 @@ export class Protections<S, R> {
   /** Logs each protection that has gone off, has another cause, or is back. */
   logChanges(): void {
     const { off } = this;
-    const { log, options } = this.#shared;
+    const { log, switchedOff } = this.#host;
     const before = this.#logged;
     this.#logged = off;
     for (const { protection, cause, risk } of off) {
       if (before.some((it) => it.protection === protection && it.cause === cause)) continue;
-      const isOnPurpose = options.switchedOff.some(
-        (it) => it.protection === protection && it.isOnPurpose,
-      );
+      const isOnPurpose = switchedOff.some((it) => it.protection === protection && it.isOnPurpose);
       const text = `runs without the protection ${protection}, so ${risk}. The cause: ${cause}`;
       log(isOnPurpose ? "info" : "warn", "protection-off", text, { protection });
     }
@@ -82,9 +93,10 @@ export class Protections<S, R> {
   }
 
   #whyNoComparison(): string | null {
-    const { seals } = this.#monitor;
+    const { monitor, core } = this.#host;
+    const { seals } = monitor;
     if (seals === undefined) return "the stored state machine has no `rangeDigests`";
-    if (!this.#monitor.isComparedWithNobody(this.#shared.state)) return seals.whyOff ?? null;
+    if (!monitor.isComparedWithNobody(core.state)) return seals.whyOff ?? null;
     return "no other member makes seals, as during an upgrade";
   }
 }

@@ -1,13 +1,13 @@
 /** The requests of a server, and the core's answers in the shell's words. */
-import * as Effect from "effect/Effect";
 import type { Answer as CoreAnswer, UnknownReason } from "../../host/index.ts";
-import type { Configuration, RejectEffect, ServerId, Snapshot, State } from "../../kernel/index.ts";
-import { NotLeader, OutcomeUnknown, Refused, type RequestError } from "../interfaces/server.ts";
+import type { Configuration, RejectEffect, ServerId, Snapshot } from "../../kernel/index.ts";
+import type { RequestError } from "../interfaces/errors.ts";
+import { NotLeader, OutcomeUnknown, Refused } from "../interfaces/errors.ts";
+import type { Answer, Result } from "../interfaces/task.ts";
+import { DONE } from "../interfaces/task.ts";
 import type { Outcome } from "../outcomes/apply-entry.ts";
 import type { Diagnosis } from "../participation/codes.ts";
 import { nameOf } from "../participation/names.ts";
-
-export type Answer<A> = (outcome: Effect.Effect<A, RequestError>) => void;
 
 export type ServerRequest<S, R> =
   | {
@@ -34,6 +34,9 @@ export type ServerRequest<S, R> =
   | { readonly kind: "transfer-leadership"; readonly to: ServerId; readonly answer: Answer<void> }
   | { readonly kind: "take-snapshot"; readonly answer: Answer<Snapshot> };
 
+export type RequestOf<S, R, K> = Extract<ServerRequest<S, R>, { kind: K }>;
+export type ChangeRequest = RequestOf<never, never, "propose-configuration">;
+
 function failureOf(
   { reason, leaderId: leader, silent }: RejectEffect,
   removal: Diagnosis | null,
@@ -46,22 +49,10 @@ function failureOf(
   return new Refused({ reason, leaderId, ...(silent && { detail: nameOf(silent.join(", ")) }) });
 }
 
-/** The error for a request that never reached the kernel. */
-export function refused(
-  reason: Refused["reason"],
-  { leaderId }: Pick<State, "leaderId">,
-  detail?: string,
-): Effect.Effect<never, RequestError> {
-  const more = detail && { detail: nameOf(detail) };
-  return Effect.fail(new Refused({ reason, leaderId: nameOf(leaderId), ...more }));
-}
+const displaced = { error: new NotLeader({ leaderId: null }) };
 
-const displaced: Effect.Effect<never, RequestError> = Effect.fail(
-  new NotLeader({ leaderId: null }),
-);
-
-export function effectOf<R>(outcome: Outcome<R>): Effect.Effect<R, RequestError> {
-  return outcome.failure === null ? Effect.succeed(outcome.response) : Effect.fail(outcome.failure);
+export function resultOfCommand<R>(outcome: Outcome<R>): Result<R> {
+  return outcome.failure === null ? { value: outcome.response } : { error: outcome.failure };
 }
 
 /** Tells a client the core's answer. A read that succeeds needs a state, and goes another way. */
@@ -74,20 +65,20 @@ export function deliver<S, R>(
   switch (answer.kind) {
     case "applied": {
       const outcome = answer.response;
-      if ("isRecord" in request) return (request.answer as Answer<void>)(Effect.void);
+      if ("isRecord" in request) return (request.answer as Answer<void>)(DONE);
       // The machine never got the entry.
       if (outcome === undefined) return request.answer(displaced);
-      return (request.answer as Answer<R>)(effectOf(outcome));
+      return (request.answer as Answer<R>)(resultOfCommand(outcome));
     }
     case "done":
-      return (request.answer as Answer<void>)(Effect.void);
+      return (request.answer as Answer<void>)(DONE);
     case "rejected":
-      return request.answer(Effect.fail(failureOf(answer.rejection, removal)));
+      return request.answer({ error: failureOf(answer.rejection, removal) });
     case "displaced":
       return request.answer(displaced);
     case "unknown": {
       const message = nameOf(whyUnknown(request, answer.reason, leaderId));
-      return request.answer(Effect.fail(new OutcomeUnknown({ message })));
+      return request.answer({ error: new OutcomeUnknown({ message }) });
     }
     case "readable":
       throw new Error("a read is answered without a state");

@@ -1,10 +1,15 @@
 /** Gives a driver its seals, stores their record, and logs their alarms. */
-import type { LogIndex } from "../../kernel/index.ts";
+
+import type { Timing } from "../../host/index.ts";
+import type { Durable, LogIndex } from "../../kernel/index.ts";
 import type { Remedies } from "../../state-machine/seals/advice.ts";
 import { recordAtStart, type SealRecord } from "../../state-machine/seals/record.ts";
+import type { Sealer } from "../../state-machine/seals/sealer.ts";
 import { Seals } from "../../state-machine/seals/seals.ts";
-import type { Boot } from "./driver-io.ts";
-import type { Shared } from "./shared.ts";
+import type { LogFunction } from "../interfaces/log.ts";
+import type { PeerRegistry } from "../interfaces/store.ts";
+import type { Count, View } from "../interfaces/view.ts";
+import type { Permissions } from "../participation/participation.ts";
 
 const REMEDIES: Remedies = {
   change: "declare a `version` for the change",
@@ -18,46 +23,61 @@ const REPLACE_ON_DISK =
 /** The text of a failure may vary without end. */
 const MOST_FAILURES = 8;
 
-export class Sealing<S, R> {
+export interface SealingHost<S> {
+  readonly core: View;
+  readonly timing: Timing;
+  /** Null if this server makes no seals. */
+  readonly sealer: Sealer<S> | null;
+  readonly rewriteHistory?: LogIndex | undefined;
+  readonly peerRegistry: Pick<PeerRegistry, "seal">;
+  readonly permissions: Pick<Permissions, "may">;
+  /** Milliseconds of a clock that also runs during a batch. */
+  readonly stopwatch: () => number;
+  readonly log: LogFunction;
+  readonly count: Count;
+}
+
+export class Sealing<S> {
   /** Undefined if this server makes none. */
   readonly seals: Seals<S> | undefined;
-  readonly #shared: Shared<S, R>;
+  readonly #host: SealingHost<S>;
   #stored: SealRecord | undefined;
   #logged: readonly string[] = [];
   /** The failures that were logged. A range that cannot be hashed fails in every pass. */
   readonly #failures = new Set<string>();
 
-  constructor(shared: Shared<S, R>, { durable }: Boot<S>, index: LogIndex) {
-    const { sealer, rewriteHistory, peerRegistry, timing } = shared.options;
-    this.#shared = shared;
+  constructor(host: SealingHost<S>, durable: Durable, index: LogIndex) {
+    const { sealer, rewriteHistory, peerRegistry, timing, core } = host;
+    this.#host = host;
     if (sealer === null) return;
     const hasData = durable.snapshot.lastIndex + durable.entries.length > 0;
     this.seals = new Seals({
       get id() {
-        return shared.options.config.id;
+        return core.config.id;
       },
       sealer,
       record: recordAtStart(peerRegistry.seal.read(), hasData, rewriteHistory),
       index,
       electionTimeout: timing.electionTimeout,
       remedies: sealer.kind === "ranges" ? { ...REMEDIES, replace: REPLACE_ON_DISK } : REMEDIES,
-      now: () => shared.now,
-      stopwatch: shared.io.pacing.stopwatch,
-      onMade: () => shared.count("digests"),
+      now: () => core.now,
+      stopwatch: host.stopwatch,
+      onMade: () => host.count("digests"),
     });
   }
 
   /** Only a change of whether it serves is worth waiting for the disk. */
   store(isLast = false): void {
     const record = this.seals?.record;
-    if (record === undefined || record === this.#stored || !this.#shared.may("persist")) return;
+    const { permissions, peerRegistry } = this.#host;
+    if (record === undefined || record === this.#stored || !permissions.may("persist")) return;
     const mustBeDurable = isLast || record.fault !== this.#stored?.fault;
-    this.#shared.options.peerRegistry.seal.write(record, mustBeDurable);
+    peerRegistry.seal.write(record, mustBeDurable);
     this.#stored = record;
   }
 
   logAlarms(): void {
-    const { log } = this.#shared;
+    const { log } = this.#host;
     const { alarms = [], failure } = this.seals ?? {};
     const failures = this.#failures;
     if (failure !== undefined && !failures.has(failure) && failures.size < MOST_FAILURES) {

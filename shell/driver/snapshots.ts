@@ -1,5 +1,6 @@
 /** Gathers the facts for `nextSnapshotAction`, carries out its actions, and answers the callers. */
-import * as Effect from "effect/Effect";
+
+import type { Durable } from "../../kernel/index.ts";
 import {
   baseIndex,
   configurationAt,
@@ -10,12 +11,14 @@ import {
   termAt,
 } from "../../kernel/index.ts";
 import { ENTRY_CHARS, type HeapRoom, type Held } from "../../state-machine/heap-room.ts";
+import type { Refused, RequestError } from "../interfaces/errors.ts";
+import { MachineFailed, refused, Stopped } from "../interfaces/errors.ts";
 import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
-import { MachineFailed, type RequestError, Stopped } from "../interfaces/server.ts";
+import type { SnapshotFiles } from "../interfaces/store.ts";
+import type { Answer, Result } from "../interfaces/task.ts";
+import type { View } from "../interfaces/view.ts";
 import type { Diagnosis, ErrorCode } from "../participation/codes.ts";
-import type { Boot, DriverIo, SnapshotInput } from "./driver-io.ts";
 import { charsOf, heapBytesOf, LogSums } from "./log-sums.ts";
-import { type Answer, refused } from "./requests.ts";
 import {
   type FailedSnapshot,
   nextSnapshotAction,
@@ -24,9 +27,29 @@ import {
   type SnapshotPolicy,
 } from "./snapshot-policy.ts";
 
-export interface SnapshotsHost extends Pick<DriverIo, "snapshotFiles"> {
+export type SnapshotInput =
+  /** `peer` needs an image, and the snapshot of entry `after` has none. */
+  | { readonly kind: "image-needed"; readonly peer: ServerId; readonly after: LogIndex }
+  /** The snapshot that `saveSnapshot` was given is durable. */
+  | { readonly kind: "snapshot-saved"; readonly snapshot: Snapshot; readonly bytes: number }
+  /**
+   * The snapshot was not stored, because the machine gave none, or because it is so large that no
+   * server could read it.
+   */
+  | {
+      readonly kind: "snapshot-impossible";
+      readonly failure: Refused | MachineFailed;
+      readonly code?: ErrorCode | undefined;
+    }
+  /** The machine cannot restore a peer's snapshot. */
+  | { readonly kind: "snapshot-refused"; readonly snapshot: Snapshot; readonly why: Diagnosis }
+  /** A peer's snapshot that the driver expects has not arrived whole. */
+  | { readonly kind: "snapshot-dropped"; readonly snapshot: Snapshot };
+
+export interface SnapshotsHost {
+  readonly core: Pick<View, "state" | "now">;
+  readonly snapshotFiles: SnapshotFiles;
   readonly log: LogFunction;
-  readonly state: () => State;
   /** Compacts the kernel's log up to a snapshot that is stored. */
   readonly compact: (lastIndex: LogIndex) => void;
   /** Whether `peer` was heard lately. */
@@ -36,7 +59,7 @@ export interface SnapshotsHost extends Pick<DriverIo, "snapshotFiles"> {
   /** The bytes of heap that the log may take, given the size of the last image. */
   readonly roomForLog: (imageBytes: number) => number;
   /** Absent if the size of the state is not limited here. */
-  readonly limit?: { readonly room: HeapRoom; readonly now: () => number };
+  readonly room?: HeapRoom | undefined;
   readonly canSkipImage: boolean;
   /** Whether `peer` may get an image of the machine now. If absent, every peer may. */
   readonly mayServe?: (peer: ServerId) => boolean;
@@ -82,10 +105,8 @@ export class Snapshots {
   /** In the order of their indexes. */
   #callers: Caller[] = [];
 
-  constructor(
-    host: SnapshotsHost,
-    { durable, snapshotBytes = 0 }: Pick<Boot<unknown>, "durable" | "snapshotBytes">,
-  ) {
+  /** `snapshotBytes` is the size of the snapshot at which `durable` begins. */
+  constructor(host: SnapshotsHost, durable: Durable, snapshotBytes = 0) {
     this.#host = host;
     this.#durableBase = durable.snapshot;
     this.#lastAtStart = durable.snapshot.lastIndex + durable.entries.length;
@@ -93,7 +114,7 @@ export class Snapshots {
   }
 
   get alarms(): readonly Diagnosis[] {
-    const isBehind = this.#host.state().commitIndex < (this.#refused?.snapshot.lastIndex ?? 0);
+    const isBehind = this.#host.core.state.commitIndex < (this.#refused?.snapshot.lastIndex ?? 0);
     return [this.#alarm, isBehind ? this.#refused?.why : null].flatMap((it) => it ?? []);
   }
 
@@ -104,7 +125,7 @@ export class Snapshots {
 
   /** What the server holds when its machine is at `applied`. */
   held(applied: LogIndex): Held {
-    const { log, commitIndex } = this.#host.state();
+    const { log, commitIndex } = this.#host.core.state;
     const base = baseIndex(log);
     const pending = this.#pending;
     const isMeasured = pending !== null && pending.imageBytes > 0 && pending.index >= base;
@@ -118,16 +139,20 @@ export class Snapshots {
   }
 
   /** A snapshot was made as a trial or for a backup. `failure` is null if it was good. */
-  tried(failure: string | null, now: number): void {
+  tried(failure: string | null): void {
     const isNews = this.#alarm === null;
     this.#alarm = failure === null ? null : alarmOf(failure);
-    if (this.#alarm !== null && isNews && this.#throttle.missed("trial", now) !== null)
+    if (
+      this.#alarm !== null &&
+      isNews &&
+      this.#throttle.missed("trial", this.#host.core.now) !== null
+    )
       this.#host.log("error", "snapshot", this.#alarm.message, { code: this.#alarm.code });
   }
 
   /** Does what is due. Call it in each batch in which the machine is fit for a snapshot. */
   consider(applied: LogIndex): void {
-    if (applied > this.#host.state().commitIndex) return this.considerAhead();
+    if (applied > this.#host.core.state.commitIndex) return this.considerAhead();
     if (this.#newCallers.length > 0) this.#admitCallers(applied);
     this.#act(applied);
   }
@@ -140,7 +165,7 @@ export class Snapshots {
    */
   considerAhead(): void {
     if (!this.#isImageNeeded) return;
-    if (this.#pending === null) this.#save(baseIndex(this.#host.state().log), true);
+    if (this.#pending === null) this.#save(baseIndex(this.#host.core.state.log), true);
     else if (this.#pending.isStored) this.#compact(this.#pending.index);
   }
 
@@ -155,7 +180,7 @@ export class Snapshots {
   take(input: SnapshotInput): void {
     switch (input.kind) {
       case "image-needed": {
-        const isCurrent = input.after === baseIndex(this.#host.state().log);
+        const isCurrent = input.after === baseIndex(this.#host.core.state.log);
         if (!isCurrent || !this.#host.hears(input.peer)) return;
         this.#isImageNeeded = true;
         return;
@@ -181,7 +206,7 @@ export class Snapshots {
   arrived({ lastIndex }: Snapshot, bytes: number): void {
     const position = this.#arriving.indexOf(lastIndex);
     if (position >= 0) this.#arriving.splice(position, 1);
-    if (bytes > 0 && lastIndex === baseIndex(this.#host.state().log)) this.#imageBytes = bytes;
+    if (bytes > 0 && lastIndex === baseIndex(this.#host.core.state.log)) this.#imageBytes = bytes;
     this.#files = null;
     this.#act(null);
   }
@@ -190,12 +215,12 @@ export class Snapshots {
   written(base: Snapshot): void {
     this.#durableBase = base;
     this.#files = null;
-    this.#answerUpTo(base.lastIndex, Effect.succeed(base));
+    this.#answerUpTo(base.lastIndex, { value: base });
   }
 
   /** Fails those who wait for a snapshot. */
   stop(reason: Diagnosis): void {
-    const failure = Effect.fail(new Stopped(reason));
+    const failure = { error: new Stopped(reason) };
     this.#answerUpTo(Number.POSITIVE_INFINITY, failure);
     for (const answer of this.#newCallers.splice(0)) answer(failure);
   }
@@ -227,11 +252,11 @@ export class Snapshots {
   #keepLog(): void {
     if (this.#callers.length === 0) return;
     const message = "the folder of its snapshots was deleted or moved: take a backup now";
-    this.#answerUpTo(Number.POSITIVE_INFINITY, Effect.fail(new MachineFailed({ message })));
+    this.#answerUpTo(Number.POSITIVE_INFINITY, { error: new MachineFailed({ message }) });
   }
 
   #facts(applied: LogIndex | null): SnapshotFacts {
-    const { log, role } = this.#host.state();
+    const { log, role } = this.#host.core.state;
     const base = baseIndex(log);
     if (applied !== null) {
       this.#chars.follow(log, applied);
@@ -263,9 +288,9 @@ export class Snapshots {
 
   /** `applied`, if the state must be measured. */
   #measureAt(applied: LogIndex | null): LogIndex | null {
-    const { limit } = this.#host;
-    if (limit === undefined || applied === null) return null;
-    return limit.room.needsSnapshot(this.held(applied), limit.now()) ? applied : null;
+    const { room, core } = this.#host;
+    if (room === undefined || applied === null) return null;
+    return room.needsSnapshot(this.held(applied), core.now) ? applied : null;
   }
 
   #followers(role: State["role"]): readonly LogIndex[] {
@@ -279,24 +304,24 @@ export class Snapshots {
 
   /** Null if the kernel knows no voters there, as before a joiner's first configuration. */
   #snapshotAt(index: LogIndex): Snapshot | null {
-    const { log, configurations } = this.#host.state();
+    const { log, configurations } = this.#host.core.state;
     const { configuration } = configurationAt(configurations, index);
     if (index === 0 || configuration.voters.length === 0) return null;
     return { lastIndex: index, lastTerm: termAt(log, index), configuration };
   }
 
   #admitCallers(index: LogIndex): void {
-    const state = this.#host.state();
+    const state = this.#host.core.state;
     // A received snapshot that is not durable yet may be ahead of a machine on disk.
     const isPossible = index >= baseIndex(state.log) && this.#snapshotAt(index) !== null;
     for (const answer of this.#newCallers.splice(0)) {
       if (!isPossible) answer(refused("not-ready", state));
-      else if (index === this.#durableBase.lastIndex) answer(Effect.succeed(this.#durableBase));
+      else if (index === this.#durableBase.lastIndex) answer({ value: this.#durableBase });
       else this.#callers.push({ index, answer });
     }
   }
 
-  #answerUpTo(last: LogIndex, outcome: Parameters<Answer<Snapshot>>[0], after = 0): void {
+  #answerUpTo(last: LogIndex, outcome: Result<Snapshot>, after = 0): void {
     const isAnswered = ({ index }: Caller): boolean => after < index && index <= last;
     const answered = this.#callers.filter(isAnswered);
     this.#callers = this.#callers.filter((caller) => !isAnswered(caller));
@@ -307,7 +332,7 @@ export class Snapshots {
     const snapshot = this.#snapshotAt(index);
     if (snapshot === null) return;
     this.#pending = { index, isForPeer, isStored: false, imageBytes: 0 };
-    this.#host.limit?.room.attempted(this.#host.limit.now());
+    this.#host.room?.attempted(this.#host.core.now);
     this.#host.save(snapshot, isForPeer);
   }
 
@@ -334,7 +359,7 @@ export class Snapshots {
     if (isForPeer) return;
     this.#failed = { index, isTooLarge };
     if (!OF_IMAGES.includes(code)) this.#alarm = alarmOf(failure.message);
-    this.#answerUpTo(index, Effect.fail(failure), baseIndex(this.#host.state().log));
+    this.#answerUpTo(index, { error: failure }, baseIndex(this.#host.core.state.log));
   }
 
   #compact(index: LogIndex): void {
@@ -346,7 +371,7 @@ export class Snapshots {
     }
     this.#pending = null;
     // An image may have replaced the snapshot at which the log begins.
-    if (index > baseIndex(this.#host.state().log)) this.#host.compact(index);
+    if (index > baseIndex(this.#host.core.state.log)) this.#host.compact(index);
   }
 }
 

@@ -2,20 +2,17 @@
  * Subscriptions to the entries that a server applies. The server never waits for a subscriber:
  * each has a bounded buffer, and a gap stands for the entries that it does not get.
  */
-import * as Cause from "effect/Cause";
-import * as Effect from "effect/Effect";
-import * as Stream from "effect/Stream";
 import type { Entry, LogIndex } from "../../kernel/index.ts";
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { recordOf } from "../identity/record.ts";
+import type { Stopped } from "../interfaces/errors.ts";
 import type {
   AppliedCommand,
   AppliedEvent,
   FailedCommand,
   Gap,
-  Stopped,
   SubscribeOptions,
-} from "../interfaces/server.ts";
+} from "../interfaces/events.ts";
 import type { Outcome, Restored } from "../outcomes/apply-entry.ts";
 import type { MachineKind } from "../outcomes/replica-state.ts";
 import { withoutHeader } from "../outcomes/sessions.ts";
@@ -27,7 +24,7 @@ type At<S> = Pick<Restored<S>, "index" | "state">;
 
 const DEFAULT_CAPACITY = 10_000;
 
-function checkOptions(options: SubscribeOptions): void {
+export function assertSubscribeOptions(options: SubscribeOptions): void {
   assertKnownOptions("subscribe", options, { after: 0, capacity: 0 });
   const { after = 0, capacity = 1 } = options;
   if (!Number.isSafeInteger(after) || after < 0) {
@@ -197,7 +194,7 @@ export class Subscriptions<S, R> {
   }
 
   open(options: SubscribeOptions = {}): Subscription<S, R> {
-    checkOptions(options);
+    assertSubscribeOptions(options);
     const { index, state } = this.#at;
     const { after = index, capacity = DEFAULT_CAPACITY } = options;
     const subscription: Subscription<S, R> = new Subscription(after, capacity, () =>
@@ -209,20 +206,5 @@ export class Subscriptions<S, R> {
     if (end === null) this.#all.add(subscription);
     else subscription.stop(end);
     return subscription;
-  }
-
-  /** A subscription that begins when the stream is run, and ends with it. */
-  stream(options: SubscribeOptions = {}): Stream.Stream<AppliedEvent<S, R>, Stopped> {
-    checkOptions(options);
-    const opened = Effect.acquireRelease(
-      Effect.sync(() => this.open(options)),
-      (subscription) => Effect.sync(() => subscription.close()),
-    );
-    const pull = (subscription: Subscription<S, R>) =>
-      Effect.flatMap(
-        Effect.tryPromise({ try: () => subscription.next(), catch: (it) => it as Stopped }),
-        (event) => (event === null ? Cause.done() : Effect.succeed([event] as const)),
-      );
-    return Stream.scoped(Stream.fromPull(Effect.map(opened, pull)));
   }
 }

@@ -3,7 +3,6 @@
  * those that it names. They are no methods of a server, so that its mocks need none of them.
  */
 
-import * as Effect from "effect/Effect";
 import { textMachineOf } from "../../state-machine/command-codec.ts";
 import {
   type AnyMachine,
@@ -19,10 +18,10 @@ import { assertCheckSnapshots, SnapshotCheck } from "../../state-machine/snapsho
 import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { messageOf, unlessThrows } from "../interfaces/error-message.ts";
-import type { Pin } from "../interfaces/internals.ts";
-import type { Status } from "../interfaces/server.ts";
-import { StorageError } from "../interfaces/services.ts";
+import { StorageError } from "../interfaces/errors.ts";
 import { chunksOfText, SnapshotEncoder } from "../interfaces/snapshot-source.ts";
+import type { Status } from "../interfaces/status.ts";
+import { mapped, promiseOf } from "../interfaces/task.ts";
 import type { Restored } from "../outcomes/apply-entry.ts";
 import { emptyLedger } from "../outcomes/ledger.ts";
 import { settingsOf } from "../outcomes/replica-state.ts";
@@ -36,6 +35,8 @@ import {
   replicaOf,
   StoredReplica,
 } from "../replica/stored-replica.ts";
+import type { HasBackupSource, Pin } from "../runtime/backup-source.ts";
+import { BACKUP_SOURCE } from "../runtime/backup-source.ts";
 import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";
 import { advise, Damaged, diagnose, fail } from "../storage/errors.ts";
 import { openSnapshot, verifySnapshot } from "../storage/load.ts";
@@ -46,7 +47,7 @@ import { readStored, readStoredWith, type Stored } from "../storage/salvage.ts";
 import { wholeOf } from "../storage/snapshot-file.ts";
 import { assertSealed, type SealOptions, sealCheckOf } from "./backup-seal.ts";
 import { checkSimple, type SimpleOptions } from "./options.ts";
-import { internals, type PromiseServer } from "./promise-server.ts";
+import type { PromiseServer } from "./promise-server.ts";
 
 /** The options of `startServer`. Each function of a backup takes some of them. */
 export type BackupOptions<S, R, I, O extends JsonLike<O>> = SimpleOptions<AnyMachine<S, R, I, O>>;
@@ -150,7 +151,8 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
   assertCheckSnapshots(checkSnapshots);
   file = absolutePath(file);
   const machine = overText<S, R>(given);
-  if (isForeign(machine, server)) {
+  const own = (server as Partial<HasBackupSource>)[BACKUP_SOURCE];
+  if (own ? own.stored !== replicaOf(machine) : isForeign(machine, server)) {
     const what = replicaOf(machine)
       ? "another server runs this machine"
       : "no server has opened this object";
@@ -163,7 +165,7 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
   ): Promise<BackupSummary> => {
     const { appliedIndex, term, configuration, machineVersion: version = 0 } = server.status();
     const snapshot = { lastIndex: appliedIndex, lastTerm: term, configuration };
-    const fields = internals.get(server.read)?.fields();
+    const fields = own?.fields();
     const at = { state: server.stale(), fields, ledger: { ...emptyLedger, version }, snapshot };
     const saved = isStoredMachine(machine)
       ? saveImage(file, cluster, machine, at).catch(rethrown(file, "the machine gives no image"))
@@ -175,7 +177,6 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
       ? undefined
       : new SnapshotCheck(machine, checkSnapshots);
   const checked: Pin = (parts) => check?.parts(server.stale(), parts) ?? parts;
-  const own = internals.get(server.read);
   if (own !== undefined) {
     // The server checks the parts as it checks its own snapshots.
     const needsMore = checkSnapshots === "round-trip" && !own.checksRoundTrip;
@@ -183,8 +184,8 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
     const raise = (error: unknown): void => {
       if (!check?.hasFailedRoundTrip) own.snapshotFailed(error);
     };
-    const write = (pin: Pin) => begin(needsMore ? (parts) => pin(checked(parts)) : pin, raise);
-    return Effect.runPromise(own.whileRead(write));
+    const pin: Pin = needsMore ? (parts) => own.pin(checked(parts)) : own.pin;
+    return promiseOf(mapped(own.read, () => begin(pin, raise)));
   }
   // Nothing holds back the commands of a server that a program has wrapped.
   await server.read();
@@ -325,12 +326,9 @@ function warningsOf({ warnings, loss }: Pick<Stored, "warnings" | "loss">): Stor
 type Saved = { readonly lastIndex: number; readonly bytes: number };
 type Machine = StoredMachine<unknown, unknown>;
 
-/** Whether `machine` is that of another server than this one. */
-function isForeign(machine: object, server: { readonly read: object; status(): Status }): boolean {
+/** Whether `machine` is of another server. One that a program has wrapped is known by its status. */
+function isForeign(machine: object, server: { status(): Status }): boolean {
   const replica = replicaOf(machine);
-  const own = internals.get(server.read);
-  if (own !== undefined) return own.stored !== replica;
-  // A server that a program has wrapped is known only by what it says.
   const said = server.status();
   const known = replica?.status?.() ?? said;
   return (["id", "clusterId", "role", "appliedIndex"] as const).some(

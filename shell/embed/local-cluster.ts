@@ -1,6 +1,5 @@
 /** Several servers in one process, to test an application. Each may crash and restart. */
 
-import * as Layer from "effect/Layer";
 import type { ServerId } from "../../kernel/index.ts";
 import type {
   AppliedCommand,
@@ -10,20 +9,16 @@ import type {
   ProposedCommand,
 } from "../../state-machine/command-forms.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
+import type { OnLeader } from "../driver/announcements.ts";
+import { atMost, News, systemClock } from "../interfaces/clock.ts";
+import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../interfaces/errors.ts";
 import type { Storage } from "../interfaces/handles.ts";
-import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../interfaces/server.ts";
-import type { ServerOptions } from "../runtime/make-server.ts";
+import { RETRY_MS } from "../runtime/call.ts";
+import type { ServerOptions } from "../runtime/server-options.ts";
 import { memoryStorage } from "../storage/memory.ts";
 import { LocalNetwork } from "./local-network.ts";
 import type { CallOptions, EmbeddedServer, PromiseServer } from "./promise-server.ts";
 import { startWithMachine } from "./start-server.ts";
-import { timerClock } from "./timer-clock.ts";
-
-/** In milliseconds. */
-const POLL_INTERVAL = 5;
-
-/** On the global timer, which fake timers replace, unlike that of `node:timers/promises`. */
-const sleep = (ms: number): Promise<void> => new Promise((done) => setTimeout(done, ms));
 
 /** A server of a machine whose member `command` has the type `K`. */
 export type ServerOf<S, R, K> = EmbeddedServer<S, R, ProposedCommand<K>, AppliedCommand<K>>;
@@ -66,7 +61,8 @@ export class LocalCluster<S, R, K extends CommandForm = undefined> {
   private readonly options: LocalClusterOptions<S, R, Machines<object>>;
   private readonly storages: Map<ServerId, Storage["Service"]>;
   private readonly running = new Map<ServerId, ServerOf<S, R, K>>();
-  private readonly clock = timerClock();
+  /** Tells when a server starts, crashes or learns of another leader. */
+  private readonly news = new News();
 
   /** No server runs yet: call `start` or `startAll`. */
   constructor(options: LocalClusterOptions<S, R, Machines<MachineOnDisk<S, R, K>>>);
@@ -94,12 +90,17 @@ export class LocalCluster<S, R, K extends CommandForm = undefined> {
     const { stateMachine, ids: _ids, network: _network, ...serverOptions } = this.options;
     const peers = new Map([...this.storages.keys()].map((it) => [it, "here"]));
     peers.delete(id);
-    const transport = Layer.merge(this.network.transport(id), this.clock);
+    const transport = this.network.transport(id);
+    const onLeader: OnLeader = (...leader) => {
+      this.news.tell();
+      return serverOptions.onLeader?.(...leader);
+    };
     const server = await startWithMachine<S, R, ProposedCommand<K>, AppliedCommand<K>>(
-      { ...serverOptions, id, peers, storage, transport },
+      { ...serverOptions, id, peers, storage, transport, onLeader },
       typeof stateMachine === "function" ? stateMachine(id) : stateMachine,
     );
     this.running.set(id, server);
+    this.news.tell();
     return server;
   }
 
@@ -112,6 +113,7 @@ export class LocalCluster<S, R, K extends CommandForm = undefined> {
   async crash(id: ServerId): Promise<void> {
     const server = this.running.get(id);
     this.running.delete(id);
+    this.news.tell();
     await server?.crash();
   }
 
@@ -133,8 +135,16 @@ export class LocalCluster<S, R, K extends CommandForm = undefined> {
         .toSorted((a, b) => b.status().term - a.status().term)[0];
       if (leading !== undefined) return leading;
       if (this.running.size === 0) throw new Error("no server of this cluster runs");
-      await sleep(POLL_INTERVAL);
+      await this.nextNews();
     }
+  }
+
+  /** Waits for news. A refusal can also pass without any, so the wait has a limit. */
+  private async nextNews(): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const stopListening = this.news.listen(resolve);
+    await atMost(systemClock, RETRY_MS, promise);
+    stopListening();
   }
 
   /**
@@ -164,7 +174,7 @@ export class LocalCluster<S, R, K extends CommandForm = undefined> {
         return await ask(await this.nextLeader(signal));
       } catch (error) {
         if (!isRetriable(error) && !(repeatable && error instanceof OutcomeUnknown)) throw error;
-        await sleep(POLL_INTERVAL);
+        await this.nextNews();
       }
     }
   }

@@ -4,12 +4,15 @@ import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
+import { OutcomeUnknown, TransportError } from "../interfaces/errors.ts";
+import type { StartableLink } from "../interfaces/handles.ts";
 import { Handle, Transport } from "../interfaces/handles.ts";
-import type { AnswerPeer, Link, Receiver } from "../interfaces/link.ts";
-import { OutcomeUnknown } from "../interfaces/server.ts";
-import { TransportError } from "../interfaces/services.ts";
+import type { AnswerPeer, PeerRequest, Receiver } from "../interfaces/link.ts";
+import { isCall } from "../interfaces/link.ts";
 import { collected, type SnapshotSource } from "../interfaces/snapshot-source.ts";
-import { isCall } from "../transport/request-handler.ts";
+import type { Result, Task } from "../interfaces/task.ts";
+import { DONE, ended, promiseOf } from "../interfaces/task.ts";
+import { timerClock } from "./timer-clock.ts";
 
 /** Something that one server sends to another. */
 export interface LocalMessage {
@@ -56,6 +59,7 @@ export class LocalNetwork {
   private readonly callHandlers = new Map<ServerId, AnswerPeer>();
   private readonly isolated = new Set<ServerId>();
   private arrivals: (() => void)[] = [];
+  private readonly clock = timerClock();
 
   /**
    * The transport of server `id`. It reaches the peers of `setPeers`, whose addresses may be any
@@ -63,10 +67,13 @@ export class LocalNetwork {
    */
   transport(id: ServerId): Layer.Layer<Transport> {
     const source = { server: id, cluster: null, hasAnyPort: false, check: Effect.void };
-    return Layer.sync(Transport, () => new Handle({ ...source, link: this.linkOf(id) }));
+    return Layer.sync(
+      Transport,
+      () => new Handle({ ...source, clock: this.clock, link: this.linkOf(id) }),
+    );
   }
 
-  private linkOf(id: ServerId): Link {
+  private linkOf(id: ServerId): StartableLink {
     let peers: ReadonlyMap<ServerId, string> = new Map();
     const reaches = (to: ServerId): boolean => peers.has(to) && !this.isRefused(id, to);
     return {
@@ -89,12 +96,11 @@ export class LocalNetwork {
           this.receiver(id, to)?.reported(id, report),
         );
       },
-      sendSnapshot: (message, source) =>
-        Effect.suspend(() => this.sendSnapshot(reaches(message.to), message, source)),
-      ask: (to, request) => Effect.suspend(() => this.ask(id, to, reaches(to), request)),
+      sendSnapshot: (message, ...rest) => this.sendSnapshot(reaches(message.to), message, ...rest),
+      ask: (to, request) => (answer) => this.ask(id, to, reaches(to), request)(answer),
       serve: (answer) => void this.requestHandlers.set(id, answer),
       serveCalls: (answer) => void this.callHandlers.set(id, answer),
-      drain: Effect.void,
+      drain: async () => {},
       counters: () => ({}),
       expiry: () => null,
     };
@@ -164,65 +170,70 @@ export class LocalNetwork {
     else this.runLater(to, ms, () => (this.isCut(from, to) ? lose?.() : arrive()));
   }
 
-  private sendSnapshot(
+  private async sendSnapshot(
     isKnown: boolean,
     message: InstallSnapshotRequest,
     source: SnapshotSource,
-  ): Effect.Effect<void, TransportError> {
+    signal: AbortSignal,
+  ): Promise<void> {
     const { from, to } = message;
     const unsent = () => new TransportError({ message: `snapshot to ${to}: it cannot be reached` });
-    if (!isKnown) return Effect.fail(unsent());
-    const bytes = Effect.tryPromise({
-      try: () => collected(source.read(0)),
-      catch: (error) => new TransportError({ message: messageOf(error) }),
+    if (!isKnown) throw unsent();
+    const data = await collected(source.read(0)).catch((error) => {
+      throw new TransportError({ message: messageOf(error) });
     });
-    const losses = { unsent, unanswered: unsent };
-    return Effect.flatMap(bytes, (data) =>
-      this.exchange(message, () => this.receiver(from, to)?.receiveSnapshot(message, data), losses),
-    );
+    const take = (): Task<void, TransportError> | undefined => {
+      const receiver = this.receiver(from, to);
+      if (receiver === undefined) return undefined;
+      return (answer) =>
+        void receiver.receiveSnapshot(message, data).then(
+          () => answer(DONE),
+          (error) => answer({ error }),
+        );
+    };
+    await promiseOf(this.exchange(message, take, { unsent, unanswered: unsent }), signal);
   }
 
-  private ask(
-    from: ServerId,
-    to: ServerId,
-    isKnown: boolean,
-    request: unknown,
-  ): Effect.Effect<unknown, TransportError | OutcomeUnknown> {
+  private ask(from: ServerId, to: ServerId, isKnown: boolean, request: unknown): PeerRequest {
     const handlers = isCall(request) ? this.callHandlers : this.requestHandlers;
     const unsent = () => new TransportError({ message: `request to ${to}: nobody takes it` });
     const unanswered = () => new OutcomeUnknown({ message: `the answer of ${to} was lost` });
-    if (!isKnown) return Effect.fail(unsent());
-    return this.exchange<unknown, TransportError | OutcomeUnknown>(
-      { from, to, kind: "call" },
-      () => handlers.get(to)?.(from, request),
-      { unsent, unanswered },
-    );
+    if (!isKnown) return ended({ error: unsent() });
+    const take = (): PeerRequest | undefined => {
+      const handler = handlers.get(to);
+      return handler && ((answer) => void handler(from, request, (value) => answer({ value })));
+    };
+    return this.exchange({ from, to, kind: "call" }, take, { unsent, unanswered });
   }
 
   /** A request and its answer. As over TCP, the receiver works on if the sender stops waiting. */
   private exchange<A, E>(
     message: LocalMessage,
-    handle: () => Effect.Effect<A, E> | undefined,
+    take: () => Task<A, E> | undefined,
     { unsent, unanswered }: Losses<E>,
-  ): Effect.Effect<A, E> {
+  ): Task<A, E> {
     const { from, to } = message;
-    return Effect.callback((resume) => {
-      const fail = (error: () => E) => (): void =>
-        this.runAt(from, () => resume(Effect.fail(error())));
+    return (answer) => {
+      let isAwaited = true;
+      const end = (result: Result<A, E>): void => void (isAwaited && answer(result));
+      const fail = (error: () => E) => (): void => this.runAt(from, () => end({ error: error() }));
       const arrive = (): void => {
-        const [listener, work] = [this.listeners.get(to), handle()];
+        const [listener, work] = [this.listeners.get(to), take()];
         if (listener === undefined || work === undefined) return fail(unsent)();
         const lose = fail(unanswered);
         listener.connections.add(lose);
-        Effect.runFork(work).addObserver((exit) => {
+        work((result) => {
           if (!listener.connections.delete(lose)) return;
           // The receiver of a snapshot only confirms it, on the snapshot's own connection.
-          if (message.kind !== "call") this.runAt(from, () => resume(exit));
-          else this.send({ from: to, to: from, kind: "answer" }, () => resume(exit), lose);
+          if (message.kind !== "call") this.runAt(from, () => end(result));
+          else this.send({ from: to, to: from, kind: "answer" }, () => end(result), lose);
         });
       };
       this.send(message, arrive, fail(unsent));
-    });
+      return () => {
+        isAwaited = false;
+      };
+    };
   }
 
   private isCut(from: ServerId, to: ServerId): boolean {

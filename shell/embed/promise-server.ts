@@ -1,31 +1,20 @@
-/** A running server for programs that use promises, around one that uses Effect. */
-import { addAbortListener } from "node:events";
-import * as Cause from "effect/Cause";
-import * as Effect from "effect/Effect";
-import * as Exit from "effect/Exit";
+/** A running server for programs that use promises, around the plain one. */
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
+import type { Subscription } from "../driver/subscriptions.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import {
-  type Cancellable,
-  type Events,
-  type InnerServer,
-  type Internals,
-  submitOf,
-} from "../interfaces/internals.ts";
-import { type Logger, logFunctionOf, warningLogger } from "../interfaces/log.ts";
-import type { AppliedEvent, SubscribeOptions } from "../interfaces/server.ts";
-import {
-  type Counters,
-  type MemberOptions,
-  type Membership,
-  type MembersWanted,
-  OutcomeUnknown,
-  type RunningServer,
-  type Server,
-  type Status,
-  type Stopped,
-} from "../interfaces/server.ts";
-import { whyNotBack } from "../participation/messages.ts";
+import type { Stopped } from "../interfaces/errors.ts";
+import { OutcomeUnknown } from "../interfaces/errors.ts";
+import type { AppliedEvent, SubscribeOptions } from "../interfaces/events.ts";
+import type { Logger } from "../interfaces/log.ts";
+import type { MemberCalls, MemberOptions, MembersWanted } from "../interfaces/membership.ts";
+import type { Counters, Status } from "../interfaces/status.ts";
+import type { Task } from "../interfaces/task.ts";
+import { mapped, promiseOf } from "../interfaces/task.ts";
+import type { HasBackupSource } from "../runtime/backup-source.ts";
+import { BACKUP_SOURCE } from "../runtime/backup-source.ts";
+import type { PlainServer } from "../runtime/plain-server.ts";
+import { copyOfPart, soundState } from "../runtime/plain-server.ts";
+import { ready } from "./ready.ts";
 import type { LeaderWork } from "./while-leader.ts";
 
 /** A method that takes `CallOptions` last. The first form keeps `commands.map(propose)` valid. */
@@ -69,7 +58,7 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   readonly status: () => Status;
   /** What this server has counted since it started. `metrics` has these and more. */
   readonly counters: () => Counters;
-  /** As in `Membership`. */
+  /** As in `MemberCalls`. */
   readonly setPeers: (addresses: ReadonlyMap<ServerId, string>) => void;
   /** Resolves with the reason when the server has stopped. */
   readonly failed: Promise<Stopped>;
@@ -110,7 +99,7 @@ export interface StaleRead<S> {
 /** What `startServer` gives. A mock of `PromiseServer` needs none of these members. */
 export interface EmbeddedServer<S, R, C = string, A = C extends string ? string : unknown>
   extends Omit<PromiseServer<S, R, C, A>, "setPeers">,
-    Membership<Promise<void>, MemberOptions & CallOptions> {
+    MemberCalls<Promise<void>, MemberOptions & CallOptions> {
   /**
    * Calls `part` with a state that includes every command that was answered before this call
    * (§6.4), and gives a copy of its result. Without `part`, it gives the state itself, which you
@@ -134,70 +123,65 @@ export interface EmbeddedServer<S, R, C = string, A = C extends string ? string 
   readonly metrics: () => string;
 }
 
-/** By a `read` of `startServer`, which the objects that are made of its members have too. */
-export const internals: WeakMap<object, Internals> = new WeakMap();
-
-export function withPromises<S, R, A>(
-  server: RunningServer<S, R> & InnerServer<S, R>,
-  leave: Effect.Effect<void>,
+export function withPromises<S, R, C, A>(
+  server: PlainServer<S, R, C>,
+  leave: () => Promise<void>,
   close: () => Promise<void>,
   decode: (text: string) => A,
   logger: Logger | undefined,
-): Omit<EmbeddedServer<S, R, string, A>, "whileLeader"> {
+): Omit<EmbeddedServer<S, R, C, A>, "whileLeader"> & HasBackupSource {
   let stopping: Promise<void> | null = null;
   const stop = (): Promise<void> => {
-    stopping ??= Effect.runPromise(leave).then(close);
+    stopping ??= leave().then(close);
     return stopping;
   };
-  const inSession = proposer(server.session().propose);
+  const inSession = (command: C, call?: CallOptions) =>
+    runChange(server.proposeInSession(command), call);
   return {
     id: server.id,
-    ready: (call?: CallOptions) => runQuery(ready(server, logger), call),
-    propose: proposer(server.propose),
+    ready: (call?: CallOptions) => promiseOf(ready(server, logger), call?.signal),
+    propose: (command: C, call?: CallOptions) => runChange(server.propose(command), call),
     session: () => ({ propose: inSession }),
     ...readsOf(server),
-    subscribe: (options) => iterableOf(server.inner.subscribe(options), decode),
+    subscribe: (options) => iterableOf(server.subscribe(options), decode),
     changeMembers: (members: MembersWanted, call?: CallOptions) =>
       runChange(server.changeMembers(members), call),
     transfer: (to: ServerId, call?: CallOptions) => runChange(server.transfer(to), call),
     takeSnapshot: (call?: CallOptions) => runChange(server.takeSnapshot, call),
-    status: () => Effect.runSync(server.status),
-    counters: () => Effect.runSync(server.counters),
-    metrics: () => Effect.runSync(server.metrics),
-    ...membershipOf(server),
-    failed: Effect.runPromise(server.failed),
+    addMember: (id, address, call) => runChange(server.addMember(id, address, call), call),
+    promoteMember: (id, call) => runChange(server.promoteMember(id, call), call),
+    removeMember: (id, call) => runChange(server.removeMember(id, call), call),
+    replaceMember: (old, id, address, call) =>
+      runChange(server.replaceMember(old, id, address, call), call),
+    moveMember: (id, address, call) => runChange(server.moveMember(id, address, call), call),
+    setPeers: server.setPeers,
+    status: server.status,
+    counters: server.counters,
+    metrics: server.metrics,
+    failed: server.failed,
     stop,
     crash: () => {
-      server.inner.expectCrash();
+      server.expectCrash();
       return close();
     },
     [Symbol.asyncDispose]: stop,
+    [BACKUP_SOURCE]: server.backupSource,
   };
 }
 
 type Reads<S> = Pick<EmbeddedServer<S, unknown>, "read" | "stale">;
 
-function readsOf<S, R>(server: RunningServer<S, R>): Reads<S> {
+function readsOf<S, R, C>(server: PlainServer<S, R, C>): Reads<S> {
   type Part = (state: S) => unknown;
-  const read = (first?: Part | CallOptions, call?: CallOptions): Promise<unknown> =>
-    typeof first === "function"
-      ? runQuery(server.readWith(first), call)
-      : runQuery(server.read, first);
-  const stale = (part?: Part): unknown =>
-    Effect.runSync(typeof part === "function" ? server.staleWith(part) : server.stale);
-  return { read, stale } as Reads<S>;
-}
-
-function membershipOf(own: Membership): Membership<Promise<void>, MemberOptions & CallOptions> {
-  return {
-    addMember: (id, address, call) => runChange(own.addMember(id, address, call), call),
-    promoteMember: (id, call) => runChange(own.promoteMember(id, call), call),
-    removeMember: (id, call) => runChange(own.removeMember(id, call), call),
-    replaceMember: (old, id, address, call) =>
-      runChange(own.replaceMember(old, id, address, call), call),
-    moveMember: (id, address, call) => runChange(own.moveMember(id, address, call), call),
-    setPeers: own.setPeers,
+  const read = (first?: Part | CallOptions, call?: CallOptions): Promise<unknown> => {
+    if (typeof first !== "function") return promiseOf(server.read, first?.signal);
+    // It runs inside the driver's answer. By the time a promise went on, commands may have run.
+    const use = (state: S): Promise<unknown> => Promise.try(copyOfPart, state, first);
+    return promiseOf(mapped(server.read, use), call?.signal);
   };
+  const stale = (part?: Part): unknown =>
+    typeof part === "function" ? copyOfPart(soundState(server), part) : soundState(server);
+  return { read, stale } as Reads<S>;
 }
 
 export interface CallOptions {
@@ -208,99 +192,14 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Runs a request that changes nothing. */
-function runQuery<A, E>(request: Effect.Effect<A, E>, options?: CallOptions): Promise<A> {
-  return run(request, options?.signal, (reason) => reason);
-}
-
 /** Runs a request that may take effect from the moment when it begins. */
-function runChange<A, E>(request: Effect.Effect<A, E>, options?: CallOptions): Promise<A> {
-  return run(request, options?.signal, abortedChange);
+function runChange<A>(request: Task<A>, options?: CallOptions): Promise<A> {
+  return promiseOf(request, options?.signal, abortedChange);
 }
 
 function abortedChange(cause: unknown): OutcomeUnknown {
   const message = `the request was aborted, but may still take effect: ${messageOf(cause)}`;
   return Object.assign(new OutcomeUnknown({ message }), { cause });
-}
-
-/** `propose` with promises, and without a fiber. */
-function proposer<R>(
-  propose: Server<unknown, R>["propose"],
-): (command: string, options?: CallOptions) => Promise<R> {
-  const submit = submitOf(propose);
-  return (command, options) =>
-    promiseOf((onExit) => submit(command, onExit), options?.signal, abortedChange);
-}
-
-function run<A, E>(
-  request: Effect.Effect<A, E>,
-  signal: AbortSignal | undefined,
-  errorOf: (reason: unknown) => unknown,
-): Promise<A> {
-  if (!signal) return Effect.runPromise(request);
-  return promiseOf(
-    (onExit) => ({ cancel: Effect.runCallback(request, { onExit }) }),
-    signal,
-    errorOf,
-  );
-}
-
-/** The outcome of the request that `begin` makes, unless `signal` aborts first. */
-function promiseOf<A>(
-  begin: (onExit: (exit: Exit.Exit<A, unknown>) => void) => Cancellable | undefined,
-  signal: AbortSignal | undefined,
-  errorOf: (reason: unknown) => unknown,
-): Promise<A> {
-  return new Promise((resolve, reject) => {
-    let listener: Disposable | undefined;
-    let request: Cancellable | undefined;
-    if (signal) {
-      if (typeof signal.addEventListener !== "function")
-        return reject(new TypeError("signal: expected an AbortSignal"));
-      if (signal.aborted) return reject(signal.reason);
-      listener = addAbortListener(signal, () => {
-        reject(errorOf(signal.reason));
-        request?.cancel();
-      });
-    }
-    request = begin((exit) => {
-      listener?.[Symbol.dispose]();
-      if (Exit.isSuccess(exit)) resolve(exit.value);
-      else reject(Cause.squash(exit.cause));
-    });
-  });
-}
-
-/** Servers that are started together find each other sooner. */
-const PATIENCE_MS = 5000;
-
-/** A read is answered only when all that was committed before is applied. */
-const ready = Effect.fnUntraced(function* <S, R>(
-  server: InnerServer<S, R>,
-  logger: Logger = warningLogger,
-): Effect.fn.Return<void, Stopped> {
-  const log = logFunctionOf(server.id, logger);
-  const warnAt = performance.now() + PATIENCE_MS;
-  for (let hasWarned = false; ; yield* Effect.sleep(hasWarned ? "200 millis" : "10 millis")) {
-    const read = yield* Effect.result(server.read);
-    if (read._tag === "Failure" && read.failure._tag === "Stopped") return yield* read.failure;
-    const { id, configuration } = yield* server.inner.route;
-    const why = whyNotBack(id, configuration);
-    if (read._tag === "Success" && why === null) return;
-    if (hasWarned || performance.now() < warnAt) continue;
-    hasWarned = true;
-    const text = why === null ? reasonOf(server) : `is not ready: ${why}`;
-    log("warn", "not-ready", text, { code: server.inner.whyNot("ready")?.code });
-  }
-});
-
-function reasonOf<S, R>(server: InnerServer<S, R>): string {
-  const { awaits = [], leaderId } = Effect.runSync(server.status);
-  if (awaits.length > 0) return `waits for ${awaits.join(", ")}: a first start needs all members`;
-  const why = server.inner.whyNot("ready");
-  if (why) return `is not ready: ${why.message}`;
-  if (leaderId === null) return "waits for a leader, which needs a majority of the voters";
-  return `waits to catch up with the leader ${leaderId}`;
 }
 
 /** Values for `for await`. To leave the loop ends them, as do `return` and `await using`. */
@@ -309,7 +208,7 @@ export interface AsyncEvents<A> extends AsyncIterableIterator<A, undefined>, Asy
 }
 
 function iterableOf<S, R, A>(
-  events: Events<S, R>,
+  events: Subscription<S, R>,
   decode: (text: string) => A,
 ): AsyncEvents<AppliedEvent<S, R, A>> {
   const end = async (): Promise<IteratorResult<never, undefined>> => {

@@ -1,11 +1,10 @@
-/** Starts a server in a program: with promises, or as a layer of Effect. */
+/** Starts a server in a program: with promises. */
 
-import type * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
 import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
-import { type KernelConfig, kernelConfig } from "../../kernel/index.ts";
+import { kernelConfig } from "../../kernel/index.ts";
 import { base64Length } from "../../state-machine/base64.ts";
 import type { CommandCodec } from "../../state-machine/command-codec.ts";
 import { isEncoding, textMachineOf } from "../../state-machine/command-codec.ts";
@@ -21,17 +20,12 @@ import type {
   TextMachineOptions,
   TypedMachineOptions,
 } from "../../state-machine/index.ts";
-import { Storage, type Transport } from "../interfaces/handles.ts";
-import type { RunningServer, Server } from "../interfaces/server.ts";
-import { Refused } from "../interfaces/server.ts";
-import type { StorageError, TransportError } from "../interfaces/services.ts";
-import {
-  makeEmbeddedServer,
-  type ServerOptions,
-  type WithStoredMachine,
-  withProperties,
-} from "../runtime/make-server.ts";
-import { schemaRefusal } from "../runtime/schema-gate.ts";
+import type { StorageError } from "../interfaces/errors.ts";
+import { Storage } from "../interfaces/handles.ts";
+import { makeEmbeddedServer } from "../runtime/make-server.ts";
+import type { WithStoredMachine } from "../runtime/server-options.ts";
+import { withProperties } from "../runtime/server-options.ts";
+import { textEncoderOf, withEncoding } from "./encoding.ts";
 import {
   checkSimple,
   generalOptions,
@@ -39,9 +33,8 @@ import {
   type StartOptions,
   warnOfUnknownOptions,
 } from "./options.ts";
-import type { CallOptions } from "./promise-server.ts";
-import { type EmbeddedServer, internals, withPromises } from "./promise-server.ts";
-import { stepDown } from "./step-down.ts";
+import { type EmbeddedServer, withPromises } from "./promise-server.ts";
+import type { LeaderWork } from "./while-leader.ts";
 import { Leadership } from "./while-leader.ts";
 
 /**
@@ -114,15 +107,14 @@ export async function startServer<S, R>(
   const options = given as StartOptions<S, R> | SimpleOptions<StateMachine<S, R>>;
   if ("storage" in Object(options)) {
     warnOfUnknownOptions(options, "general");
-    return start(options as StartOptions<S, R>);
+    return start(options as StartOptions<S, R>, null);
   }
   // First, because a misspelt name may be why an option is missing.
   warnOfUnknownOptions(Object(options), "simple");
   checkSimple(options);
   const simple = options as Exclude<typeof options, StartOptions<S, R>>;
   const { machine, codec } = textMachineOf<S, R>(simple.machine);
-  const general = generalOptions({ ...simple, machine });
-  return codec === null ? start(general) : startEncoding(general, codec);
+  return start(generalOptions({ ...simple, machine }), codec);
 }
 
 /** The general form of `startServer`, with a machine in any form that the simple one takes. */
@@ -135,38 +127,7 @@ export function startWithMachine<S, R, C, A>(
     : { machine: given as StateMachine<S, R>, codec: null };
   const general = { ...options, stateMachine: machine };
   warnOfUnknownOptions(general, "general");
-  const server = codec === null ? start(general) : startEncoding(general, codec);
-  return server as Promise<EmbeddedServer<S, R, C, A>>;
-}
-
-type Propose<R, C> = (command: C, call?: CallOptions) => Promise<R>;
-
-/** For a machine of bytes, `kernel.maxCommandChars` counts the program's bytes. */
-async function startEncoding<S, R>(
-  options: StartOptions<S, R>,
-  { isBytes, encode, decode }: CommandCodec,
-): Promise<EmbeddedServer<S, R, unknown, unknown>> {
-  const { maxCommandChars: maxBytes } = kernelConfig(options.id, options.kernel);
-  const maxCommandChars = Math.min(base64Length(maxBytes), Number.MAX_SAFE_INTEGER);
-  const kernel: Partial<KernelConfig> = { ...options.kernel, maxCommandChars };
-  const server = await start(isBytes ? { ...options, kernel } : options, decode);
-  const refuse = (reason: Refused["reason"], detail: string): Promise<never> =>
-    Promise.reject(new Refused({ reason, leaderId: server.status().leaderId, detail }));
-  const encoding =
-    (propose: Propose<R, string>): Propose<R, unknown> =>
-    (command, call) => {
-      const bytes = isBytes && ArrayBuffer.isView(command) ? command.byteLength : 0;
-      if (bytes > maxBytes) {
-        return refuse("too-large", `the command is too large: ${bytes} bytes, at most ${maxBytes}`);
-      }
-      try {
-        return propose(encode(command), call);
-      } catch (error) {
-        return schemaRefusal(error, server.status().leaderId).then((it) => Promise.reject(it));
-      }
-    };
-  const session = { propose: encoding(server.session().propose) };
-  return { ...server, propose: encoding(server.propose), session: () => session };
+  return start(general, codec);
 }
 
 function isLayer(
@@ -175,11 +136,21 @@ function isLayer(
   return Layer.isLayer(storage);
 }
 
-/** A caller that encodes commands passes `decode`, which makes those that subscribers get. */
-async function start<S, R, A = string>(
-  options: StartOptions<S, R>,
-  decode?: (text: string) => A,
-): Promise<EmbeddedServer<S, R, string, A>> {
+/** For a machine of bytes, `kernel.maxCommandChars` counts the program's bytes. */
+function withRoomForBytes<S, R>(options: StartOptions<S, R>, maxBytes: number): StartOptions<S, R> {
+  const maxCommandChars = Math.min(base64Length(maxBytes), Number.MAX_SAFE_INTEGER);
+  return { ...options, kernel: { ...options.kernel, maxCommandChars } };
+}
+
+/** `codec` is null if the machine takes text. */
+async function start<S, R, C, A>(
+  given: StartOptions<S, R>,
+  codec: CommandCodec | null,
+): Promise<EmbeddedServer<S, R, C, A>> {
+  const maxBytes = codec?.isBytes
+    ? kernelConfig(given.id, given.kernel).maxCommandChars
+    : undefined;
+  const options = maxBytes === undefined ? given : withRoomForBytes(given, maxBytes);
   const scope = Scope.makeUnsafe();
   const leadership = new Leadership(options);
   let closing: Promise<void> | null = null;
@@ -196,48 +167,26 @@ async function start<S, R, A = string>(
     transport,
     journal ?? Layer.empty,
   );
-  const started = Effect.gen(function* () {
-    const context = yield* Layer.build(services);
+  const started = Effect.flatMap(Layer.build(services), (context) => {
     const { onLeader } = leadership;
-    const run = makeEmbeddedServer(withProperties(options, { onLeader }), decode !== undefined);
-    return { server: yield* Effect.provide(run, context), context };
+    return Effect.provide(makeEmbeddedServer(withProperties(options, { onLeader })), context);
   });
   try {
-    const { server, context } = await Effect.runPromise(Scope.provide(started, scope));
-    const leave = Effect.andThen(
-      leadership.finish,
-      Effect.provide(stepDown(server, options), context),
-    );
-    const commandOf = decode ?? ((text: string): A => text as A);
-    const promises = withPromises(server, leave, close, commandOf, options.logger);
-    internals.set(promises.read, server.inner);
-    server.inner.onDemoted(() => leadership.end());
-    return { ...promises, whileLeader: (work) => leadership.add(work, promises.ready) };
+    const plain = await Effect.runPromise(Scope.provide(started, scope));
+    const encode = codec?.encode ?? textEncoderOf(options.stateMachine);
+    const server = encode ? withEncoding(plain, encode, maxBytes) : plain;
+    const leave = async (): Promise<void> => {
+      const lastWork = leadership.finish();
+      if (lastWork !== null) await lastWork;
+      await server.stepDown(options.forwardProposals === true);
+    };
+    const decode = codec?.decode ?? ((text: string) => text);
+    const promises = withPromises(server, leave, close, decode, options.logger);
+    server.onDemoted(() => leadership.end());
+    const whileLeader = (work: LeaderWork) => leadership.add(work, promises.ready);
+    return { ...promises, whileLeader } as EmbeddedServer<S, R, C, A>;
   } catch (error) {
     await close();
     throw error;
   }
-}
-
-/**
- * The layer of a server. The server runs as long as the layer, and stops as `PromiseServer.stop`
- * does. `key` names the service. It also gives the types of the machine's states and responses:
- *
- *     class Counter extends Context.Service<Counter, Server<number, number>>()("Counter") {}
- *     const counter = serverLayer(Counter, { id: "n1", peers, stateMachine });
- *
- * With `RunningServer` for `Server`, it has all members. It fails and throws as `makeServer` does.
- */
-export function serverLayer<Self, S, R>(
-  key: Context.Key<Self, Server<S, R> | RunningServer<S, R>>,
-  options:
-    | ServerOptions<S, R, TextMachineOptions<S, R>>
-    | WithStoredMachine<ServerOptions<S, R>, R, S>,
-): Layer.Layer<Self, StorageError | TransportError, Storage | Transport> {
-  assertNoEffect3({ key });
-  warnOfUnknownOptions(options, "layer");
-  const server = Effect.tap(makeEmbeddedServer(options as ServerOptions<S, R>), (it) =>
-    Effect.addFinalizer(() => stepDown(it, options)),
-  );
-  return Layer.effect(key, server);
 }

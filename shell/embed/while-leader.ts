@@ -1,11 +1,11 @@
 /** Runs a program's work on the leader only. */
-import * as Effect from "effect/Effect";
 import type { Term } from "../../kernel/index.ts";
 import type { OnLeader } from "../driver/announcements.ts";
+import { atMost, sleep, systemClock } from "../interfaces/clock.ts";
 import { messageOf } from "../interfaces/error-message.ts";
 import { type LogFunction, logFunctionOf } from "../interfaces/log.ts";
 import { timingOf } from "../interfaces/timers.ts";
-import type { ServerOptions } from "../runtime/make-server.ts";
+import type { ServerOptions } from "../runtime/server-options.ts";
 
 /** Work for a leader. It must end soon after `signal` aborts. Later leaders have higher terms. */
 export type LeaderWork = (signal: AbortSignal, term: Term) => unknown;
@@ -55,12 +55,10 @@ export class Leadership {
   }
 
   /** As `close`, but aborted work gets a moment for its last commands, such as to free a lock. */
-  readonly finish: Effect.Effect<void> = Effect.suspend(() => {
+  finish(): Promise<void> | null {
     this.close();
-    if (this.#runs.size === 0) return Effect.void;
-    const ended = Effect.promise(() => Promise.all(this.#runs));
-    return Effect.asVoid(Effect.timeoutOption(ended, "500 millis"));
-  });
+    return this.#runs.size === 0 ? null : atMost(systemClock, 500, Promise.all(this.#runs));
+  }
 
   end(): void {
     const tenure = this.#tenure;
@@ -116,8 +114,7 @@ export class Leadership {
         run.abort(error);
         this.#log("error", "callback", `called whileLeader, which threw: ${messageOf(error)}`);
       }
-      // Fake timers replace the timer of Effect, but not that of `node:timers/promises`.
-      await Effect.runPromiseExit(Effect.sleep(this.#electionTimeout), { signal: tenure });
+      await sleep(systemClock, this.#electionTimeout, tenure);
     }
   }
 }

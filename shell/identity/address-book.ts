@@ -7,7 +7,7 @@ import { type Configuration, type Entry, isMember, type ServerId } from "../../k
 import type { Admission } from "../interfaces/admission.ts";
 import type { MemberAddress } from "../interfaces/identity.ts";
 import type { Link } from "../interfaces/link.ts";
-import type { Peers } from "../interfaces/server.ts";
+import type { Peers } from "../interfaces/membership.ts";
 import type { PeerRegistry } from "../interfaces/store.ts";
 import { nameOf, withNames } from "../participation/names.ts";
 import { recordOf } from "./record.ts";

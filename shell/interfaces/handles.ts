@@ -1,15 +1,17 @@
 /**
- * The services `Storage` and `Transport`. A program gets them from quorate, and passes them on
- * without looking inside. It cannot bring its own, because the server's protections need both: an
- * identity on the disk, and a network that shows it to the peers.
+ * The services of a server. A program gets `Storage` and `Transport` from quorate, and passes them
+ * on without looking inside. It cannot bring its own, because the server's protections need both:
+ * an identity on the disk, and a network that shows it to the peers.
  */
 import * as Context from "effect/Context";
 import type * as Effect from "effect/Effect";
 import type * as Scope from "effect/Scope";
 import type { ServerId } from "../../kernel/index.ts";
-import type { Link } from "./link.ts";
+import type { Clock } from "./clock.ts";
+import type { StorageError, TransportError } from "./errors.ts";
+import type { StepJournal } from "./journal.ts";
+import type { Link, Receiver } from "./link.ts";
 import type { LogFunction } from "./log.ts";
-import type { StorageError, TransportError } from "./services.ts";
 import type { Store } from "./store.ts";
 
 /** What decides whether a server may start without data. */
@@ -29,6 +31,14 @@ export interface StoreSource {
   readonly open: (start: Start) => Effect.Effect<Store, StorageError, Scope.Scope>;
 }
 
+export interface StartableLink extends Link {
+  /**
+   * Listens, and keeps connections to the peers, until the scope closes. Called once. Fails if it
+   * cannot listen.
+   */
+  readonly start: (receiver: Receiver) => Effect.Effect<void, TransportError, Scope.Scope>;
+}
+
 /** A link that is not started yet. */
 export interface LinkSource {
   readonly server: ServerId;
@@ -38,7 +48,9 @@ export interface LinkSource {
   readonly hasAnyPort: boolean;
   /** Fails if the link could not listen. It leaves nothing behind. */
   readonly check: Effect.Effect<void, TransportError>;
-  readonly link: Link;
+  readonly link: StartableLink;
+  /** The time of the servers that this link connects. */
+  readonly clock: Clock;
 }
 
 /** Hides `T` from a program. A copy or a wrapper of a handle is no handle. */
@@ -63,4 +75,9 @@ export class Storage extends Context.Service<Storage, Handle<StoreSource>>()(
 /** How servers reach each other: `tcpTransport`, or that of a `LocalNetwork` in a test. */
 export class Transport extends Context.Service<Transport, Handle<LinkSource>>()(
   "quorate/shell/driver/services/Transport",
+) {}
+
+/** Records what the kernel does, for an audit: `fileJournal`, or a journal of your own. */
+export class Journal extends Context.Service<Journal, StepJournal>()(
+  "quorate/shell/driver/services/Journal",
 ) {}

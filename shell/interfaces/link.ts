@@ -2,16 +2,16 @@
  * A server's network. The transport over TCP is one, and `LocalNetwork` gives a whole stand-in for
  * tests. Messages may be lost, late, repeated and out of order, but nobody may change one.
  */
-import type * as Effect from "effect/Effect";
-import type * as Scope from "effect/Scope";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../kernel/index.ts";
 import type { PeerAdmission } from "./admission.ts";
+import type { OutcomeUnknown } from "./errors.ts";
+import { TransportError } from "./errors.ts";
 import type { LogFunction } from "./log.ts";
 import type { ReplicaReport } from "./replica-report.ts";
-import type { Counters, OutcomeUnknown } from "./server.ts";
-import type { TransportError } from "./services.ts";
 import type { SnapshotSource } from "./snapshot-source.ts";
+import type { Counters } from "./status.ts";
 import type { PeerRegistry } from "./store.ts";
+import type { Task } from "./task.ts";
 
 /** An inbound event. */
 export type Received =
@@ -42,13 +42,10 @@ export interface Receiver {
   readonly hint: (peer: ServerId, isUp: boolean) => void;
   readonly reported: (peer: ServerId, report: ReplicaReport) => void;
   /**
-   * Takes a snapshot whose bytes have all arrived and match their checksum. Completes when it is
-   * stored; then the sender may be told. Fails with the reason if the snapshot is refused.
+   * Takes a snapshot whose bytes have all arrived and match their checksum. Resolves when it is
+   * stored; then the sender may be told. Rejects with `TransportError` if it is refused.
    */
-  readonly receiveSnapshot: (
-    message: InstallSnapshotRequest,
-    data: Uint8Array,
-  ) => Effect.Effect<void, TransportError>;
+  readonly receiveSnapshot: (message: InstallSnapshotRequest, data: Uint8Array) => Promise<void>;
   /**
    * A machine on disk takes a snapshot while it arrives, whatever its size. Null for a machine in
    * memory. `chunks` must throw instead of ending if they are incomplete or damaged.
@@ -58,12 +55,35 @@ export interface Receiver {
         message: InstallSnapshotRequest,
         chunks: AsyncIterable<Uint8Array>,
         bytes: number,
-      ) => Effect.Effect<void, TransportError>)
+      ) => Promise<void>)
     | null;
 }
 
 /** Answers a request of `peer`, which is authenticated. Both are any JSON. */
-export type AnswerPeer = (peer: ServerId, request: unknown) => Effect.Effect<unknown>;
+export type AnswerPeer = (
+  peer: ServerId,
+  request: unknown,
+  reply: (answer: unknown) => void,
+) => void;
+
+/** The field that marks the server's own requests, and their answers. */
+export const CALL = "quorate.call";
+
+export function isCall(it: unknown): it is { readonly [CALL]: unknown } {
+  return typeof it === "object" && it !== null && CALL in it;
+}
+
+/** The peer answers no requests of this kind. */
+export class NotServed extends TransportError {}
+
+/** The request was not sent, because too many bytes wait for the peer. */
+export class QueueFull extends TransportError {}
+
+/** The peer has not taken the request, because it has handed over and stops. */
+export class Dismissed extends TransportError {}
+
+/** A request to a peer, which gives the peer's answer. */
+export type PeerRequest = Task<unknown, TransportError | OutcomeUnknown>;
 
 /** Asks other servers, and answers them. Each request is sent at most once. */
 export interface PeerRequests {
@@ -71,10 +91,7 @@ export interface PeerRequests {
    * Sends `request` to `peer`, and returns the answer. Fails with `TransportError` if it was not
    * sent or not taken, and with `OutcomeUnknown` if the connection broke before the answer came.
    */
-  readonly ask: (
-    peer: ServerId,
-    request: unknown,
-  ) => Effect.Effect<unknown, TransportError | OutcomeUnknown>;
+  readonly ask: (peer: ServerId, request: unknown) => PeerRequest;
   /** Answers the requests of the service's other servers from now on. */
   readonly serve: (answer: AnswerPeer) => void;
   /** As `serve`, for the server's own requests: objects with the field `quorate.call`. */
@@ -83,7 +100,7 @@ export interface PeerRequests {
    * For a server that stops: takes no more requests. Ends when each peer has its answers, and
    * knows that its other requests had no effect. A frozen peer holds that up.
    */
-  readonly drain: Effect.Effect<void>;
+  readonly drain: () => Promise<void>;
 }
 
 export interface Link extends PeerRequests {
@@ -95,11 +112,6 @@ export interface Link extends PeerRequests {
   readonly canonicalAddress: (address: string) => string | null;
   /** Why it will never connect to this address; null if it would. */
   readonly whyNotDial: (address: string) => string | null;
-  /**
-   * Listens, and keeps connections to the peers, until the scope closes. Called once. Fails if it
-   * cannot listen.
-   */
-  readonly start: (receiver: Receiver) => Effect.Effect<void, TransportError, Scope.Scope>;
   /**
    * Sets the addresses of the peers, `host:port` each. Several are separated by commas, and tried
    * in turn: the handshake verifies who answers. Connections to other servers are closed.
@@ -115,13 +127,15 @@ export interface Link extends PeerRequests {
   /** Sends a report as `send` does. */
   readonly report: (peer: ServerId, report: ReplicaReport) => void;
   /**
-   * Sends the bytes of a snapshot to the receiver of `message`, and then the message. Completes
-   * when the receiver has stored the snapshot. Messages do not wait for it.
+   * Sends the bytes of a snapshot to the receiver of `message`, and then the message. Resolves
+   * when the receiver has stored the snapshot, or rejects with `TransportError`. Messages do not
+   * wait for it.
    */
   readonly sendSnapshot: (
     message: InstallSnapshotRequest,
     source: SnapshotSource,
-  ) => Effect.Effect<void, TransportError>;
+    signal: AbortSignal,
+  ) => Promise<void>;
   readonly counters: () => Counters;
   /** When its certificate or that of its authority expires, in milliseconds; null without TLS. */
   readonly expiry: () => number | null;

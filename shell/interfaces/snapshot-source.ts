@@ -3,7 +3,7 @@
 import { constants } from "node:buffer";
 import { endOfCharacter } from "../../state-machine/index.ts";
 import { messageOf } from "./error-message.ts";
-import { MachineFailed, Refused } from "./server.ts";
+import { MachineFailed, Refused } from "./errors.ts";
 
 /** A stored snapshot, which may be read several times. */
 export interface SnapshotSource {

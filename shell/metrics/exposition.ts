@@ -2,7 +2,6 @@
  * The text format of Prometheus. Other parts of the server keep the values, so a text is made only
  * when somebody asks.
  */
-import type * as Metric from "effect/Metric";
 
 /** Upper bounds of the buckets in seconds: from a write to a fast disk up to a timeout. */
 const BOUNDS = [
@@ -27,14 +26,13 @@ export class Durations {
   }
 
   /** The histogram so far. Each bucket includes all below it. */
-  get state(): Metric.HistogramState {
+  get state(): { buckets: readonly [number, number][]; count: number; sum: number } {
     let below = 0;
     const buckets = BOUNDS.map((bound, at): [number, number] => {
       below += this.#counts[at] as number;
       return [bound, below];
     });
-    // The text format has no place for the minimum and the maximum.
-    return { buckets, count: this.#count, sum: this.#sum, min: Number.NaN, max: Number.NaN };
+    return { buckets, count: this.#count, sum: this.#sum };
   }
 }
 

@@ -1,6 +1,5 @@
 /** The metrics of a server: its status, its counters, and those of its transport. */
-import * as Effect from "effect/Effect";
-import type { Counters, Server, Status } from "../interfaces/server.ts";
+import type { Counters, Status } from "../interfaces/status.ts";
 import type { DiskUsage } from "../interfaces/store.ts";
 import { tagOfMessage } from "../participation/codes.ts";
 import { VERSION } from "../version.ts";
@@ -15,24 +14,23 @@ export interface Resources {
   readonly heap?: () => HeapUse | null;
 }
 
-/** The metrics of `server` in the text format of Prometheus. `writes` times its storage. */
+/** The metrics of a server in the text format of Prometheus. `writes` times its storage. */
 export function metricsOf(
-  server: Pick<Server<unknown, unknown>, "status" | "counters">,
-  transport: Effect.Effect<Counters> = Effect.succeed({}),
-  writes?: Durations,
-  resources: Resources = {},
-): Effect.Effect<string> {
-  return Effect.map(Effect.all([server.status, server.counters, transport]), ([status, ...all]) => {
-    const out = new Exposition();
-    const labels = { version: VERSION, node: process.versions.node };
-    out.gauge("quorate_build_info", 1, "1, with the release that runs", labels);
-    addStatus(out, status);
-    addCounters(out, ...all);
-    addResources(out, resources);
-    const about = "Durable writes of terms, votes and entries, from asked for to done";
-    if (writes) out.durations("quorate_storage_write_duration_seconds", writes, about);
-    return out.text;
-  });
+  status: Status,
+  counters: Counters,
+  ofTransport: Counters,
+  writes: Durations,
+  resources: Resources,
+): string {
+  const out = new Exposition();
+  const labels = { version: VERSION, node: process.versions.node };
+  out.gauge("quorate_build_info", 1, "1, with the release that runs", labels);
+  addStatus(out, status);
+  addCounters(out, counters, ofTransport);
+  addResources(out, resources);
+  const about = "Durable writes of terms, votes and entries, from asked for to done";
+  out.durations("quorate_storage_write_duration_seconds", writes, about);
+  return out.text;
 }
 
 export function addResources(out: Exposition, resources: Resources): void {

@@ -7,7 +7,7 @@ import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { isReserved, recordOf } from "../identity/record.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { MachineFailed } from "../interfaces/server.ts";
+import { MachineFailed } from "../interfaces/errors.ts";
 import type { ErrorCode } from "../participation/codes.ts";
 import { afterOpening, emptyLedger, type Ledger, ledgerRecordOf } from "./ledger.ts";
 import { afterCommand, headerOf, isSkipped, type Skipped, withoutHeader } from "./sessions.ts";

@@ -58,3 +58,24 @@ export function withNames({ voters, outgoingVoters, learners }: Configuration): 
     learners: learners.map(nameOf),
   };
 }
+
+export function memberIds({
+  voters,
+  outgoingVoters,
+  learners,
+}: Configuration): readonly ServerId[] {
+  return [...voters, ...outgoingVoters, ...learners];
+}
+
+export function isName(value: unknown): boolean {
+  return typeof value === "string" && value !== "" && value.isWellFormed();
+}
+
+export function expectedName(value: unknown): string {
+  return `expected the name of a server, got ${kindOfValue(value)}`;
+}
+
+export function kindOfValue(value: unknown): string {
+  if (value === null || value === undefined) return String(value);
+  return Array.isArray(value) ? "a list" : `a value of type ${typeof value}`;
+}

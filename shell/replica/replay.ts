@@ -3,7 +3,7 @@
 import type { Durable, Entry, LogIndex, Snapshot } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { ReplayCheck } from "../../state-machine/seals/replay-check.ts";
-import type { MachineFailed } from "../interfaces/server.ts";
+import type { MachineFailed } from "../interfaces/errors.ts";
 import {
   beginningOf,
   mayChangeState,

@@ -10,7 +10,7 @@ import {
 } from "../../state-machine/index.ts";
 import { inheritSource } from "../../state-machine/source.ts";
 import { versionOf } from "../../state-machine/version.ts";
-import type { Status } from "../interfaces/server.ts";
+import type { Status } from "../interfaces/status.ts";
 import { applyEntry, haltText, type Restored } from "../outcomes/apply-entry.ts";
 import { emptyLedger, type Ledger, verdictOf } from "../outcomes/ledger.ts";
 import { CodedError } from "../participation/codes.ts";

@@ -1,16 +1,11 @@
 /** How a leader's response or failure travels to the server that has asked. */
 import { deserialize, serialize } from "node:v8";
-import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import type { ServerId } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import {
-  MachineFailed,
-  NotLeader,
-  OutcomeUnknown,
-  Refused,
-  type RequestError,
-} from "../interfaces/server.ts";
+import type { RequestError } from "../interfaces/errors.ts";
+import { MachineFailed, NotLeader, OutcomeUnknown, Refused } from "../interfaces/errors.ts";
+import type { Result } from "../interfaces/task.ts";
 
 export type EncodedAnswer = { readonly response: string } | { readonly failure: unknown };
 
@@ -18,13 +13,13 @@ export const NO_LEADER: NotLeader = new NotLeader({ leaderId: null });
 
 const Failure = Schema.Union([NotLeader, Refused, MachineFailed, OutcomeUnknown]);
 /** A response is a structured clone in base64, because JSON would change many values silently. */
-const Answer = Schema.Union([
+const AnswerSchema = Schema.Union([
   Schema.Struct({ response: Schema.String }),
   Schema.Struct({ failure: Failure }),
 ]);
 
 // The type of `Refused.reason` hides that its schema needs no services.
-const codec = Answer as unknown as Schema.Codec<typeof Answer.Type, EncodedAnswer>;
+const codec = AnswerSchema as unknown as Schema.Codec<typeof AnswerSchema.Type, EncodedAnswer>;
 const encodeAnswer = Schema.encodeSync(codec);
 const decodeAnswer = Schema.decodeUnknownSync(codec);
 
@@ -33,9 +28,10 @@ function isResponse(answer: unknown): answer is { readonly response: string } {
   return typeof Object(answer).response === "string";
 }
 
-export function responseAnswer(response: unknown): EncodedAnswer {
+export function encodedAnswer(result: Result<unknown>): EncodedAnswer {
+  if ("error" in result) return failureAnswer(result.error);
   try {
-    return { response: serialize(response).toString("base64") };
+    return { response: serialize(result.value).toString("base64") };
   } catch (error) {
     return unsendable(error);
   }
@@ -52,25 +48,25 @@ export function failureAnswer(error: RequestError): EncodedAnswer {
   return encodeAnswer({ failure: isOwn ? NO_LEADER : error });
 }
 
-export function outcomeOf<R>(answer: unknown, leaderId: ServerId): Effect.Effect<R, RequestError> {
+export function decodedAnswer<R>(answer: unknown, leaderId: ServerId): Result<R> {
   try {
     const read = isResponse(answer) ? answer : decodeAnswer(answer);
     if ("response" in read) return cloneIn(Buffer.from(read.response, "base64"), leaderId);
-    return Effect.fail(read.failure);
+    return { error: read.failure };
   } catch (error) {
     return unreadable(error, leaderId);
   }
 }
 
-export function cloneIn<R>(bytes: Uint8Array, leaderId: ServerId): Effect.Effect<R, RequestError> {
+export function cloneIn<R>(bytes: Uint8Array, leaderId: ServerId): Result<R> {
   try {
-    return Effect.succeed(deserialize(bytes) as R);
+    return { value: deserialize(bytes) as R };
   } catch (error) {
     return unreadable(error, leaderId);
   }
 }
 
-function unreadable(error: unknown, leaderId: ServerId): Effect.Effect<never, OutcomeUnknown> {
+function unreadable(error: unknown, leaderId: ServerId): Result<never> {
   const message = `${leaderId} answered something else: ${messageOf(error)}`;
-  return Effect.fail(new OutcomeUnknown({ message }));
+  return { error: new OutcomeUnknown({ message }) };
 }

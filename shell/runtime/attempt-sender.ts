@@ -3,67 +3,75 @@
  * but each is an entry of its own, and gets its own reply. No leader takes an attempt twice.
  */
 import { AsyncResource } from "node:async_hooks";
-import * as Effect from "effect/Effect";
-import * as Exit from "effect/Exit";
-import type * as Fiber from "effect/Fiber";
 import type { ServerId } from "../../kernel/index.ts";
-import { type Route, settle } from "../interfaces/internals.ts";
-import { OutcomeUnknown, type RequestError } from "../interfaces/server.ts";
+import { OutcomeUnknown } from "../interfaces/errors.ts";
+import type { Answer, Cancel, Result, Task } from "../interfaces/task.ts";
 import { nameOf } from "../participation/names.ts";
-import type { AttemptParts, AttemptTaker } from "./attempt-taker.ts";
-import { batchesOf, CALLS, isKept, type Reply, replyOf } from "./batch-format.ts";
-import type { Call, Ended } from "./call.ts";
-import { leaderToAsk, RETRY_MS } from "./forwarding.ts";
+import type { AttemptHost, AttemptTaker } from "./attempt-taker.ts";
+import type { Reply } from "./batch-format.ts";
+import { batchesOf, CALLS, isKept, replyOf } from "./batch-format.ts";
+import type { Call, Policy } from "./call.ts";
+import { repeated } from "./call.ts";
+import { leaderToAsk } from "./forwarding.ts";
 
 export interface Attempt<R> {
   readonly call: Call<R>;
+  readonly command: string;
   /** Null outside a session. */
   readonly header: string | null;
   /** Is called at most once, and only while the call is open. */
-  readonly onReply: (reply: Ended<Reply<R>>) => void;
+  readonly onReply: Answer<Reply<R>>;
 }
 
-function tell<R>({ call, onReply }: Attempt<R>, reply: Ended<Reply<R>>): void {
+function tell<R>({ call, onReply }: Attempt<R>, reply: Result<Reply<R>>): void {
   if (call.isOpen) onReply(reply);
 }
 
 export class AttemptSender<R> {
-  readonly #parts: AttemptParts<R>;
+  readonly #host: AttemptHost<R>;
   readonly #taker: AttemptTaker<R>;
   readonly #outbox: Attempt<R>[] = [];
   /** Or a batch would see the `AsyncLocalStorage` of whichever caller came first. */
   readonly #flushAsServer = AsyncResource.bind(() => this.#flush());
 
-  constructor(parts: AttemptParts<R>, taker: AttemptTaker<R>) {
-    this.#parts = parts;
+  constructor(host: AttemptHost<R>, taker: AttemptTaker<R>) {
+    this.#host = host;
     this.#taker = taker;
   }
 
-  /** `route` is the present one. If it names nobody to ask, this server proposes or refuses. */
-  send(attempt: Attempt<R>, route: Route): void {
-    if (this.#outbox.length === 0 && leaderToAsk(route) === null) this.#takeHere(attempt);
+  /** If the call's route names nobody to ask, this server proposes or refuses. */
+  send(attempt: Attempt<R>): void {
+    if (this.#outbox.length === 0 && leaderToAsk(attempt.call.route) === null)
+      this.#takeHere(attempt);
     else if (this.#outbox.push(attempt) === 1) setImmediate(this.#flushAsServer);
   }
 
   #takeHere(attempt: Attempt<R>): void {
-    this.#taker.takeOwn(attempt.header, attempt.call.command, (it) => tell(attempt, it));
+    this.#taker.takeOwn(attempt.header, attempt.command, (it) => tell(attempt, it));
   }
 
   #flush(): void {
-    const { route, maxMessageBytes } = this.#parts;
+    const { route, maxMessageBytes } = this.#host;
     const leaderId = leaderToAsk(route());
     const attempts = this.#outbox.splice(0).filter(({ call }) => call.isOpen);
     if (leaderId === null) for (const it of attempts) this.#takeHere(it);
     else for (const it of batchesOf(attempts, maxMessageBytes)) this.#sendBatch(leaderId, it);
   }
 
+  /** The request goes on as long as a caller waits for one of its attempts. */
   #sendBatch(leaderId: ServerId, batch: readonly Attempt<R>[]): void {
     const headers = batch.map(({ header }) => header);
-    const commands = batch.map(({ call }) => call.command);
-    const request = this.#parts.calls.ask(leaderId, CALLS.batch, { headers, commands });
-    this.#fork(batch, request).addObserver((answer) => {
-      if (Exit.isSuccess(answer)) this.#distribute(leaderId, batch, answer.value);
-      else for (const it of batch) tell(it, Exit.failCause(answer.cause));
+    const commands = batch.map(({ command }) => command);
+    let waiting = batch.length;
+    let cancel: Cancel | undefined;
+    const onCancel = (): void => {
+      if (--waiting === 0) cancel?.();
+    };
+    for (const { call } of batch) call.onCancel = onCancel;
+    const request = this.#host.leaderCalls.ask(leaderId, CALLS.batch, { headers, commands });
+    cancel = request((answer) => {
+      if ("value" in answer) this.#distribute(leaderId, batch, answer.value);
+      else for (const it of batch) tell(it, answer);
     });
   }
 
@@ -71,39 +79,26 @@ export class AttemptSender<R> {
     // With a reply too few or too many, nobody knows whose the others are.
     const replies: unknown[] =
       Array.isArray(answer) && answer.length === batch.length ? answer : [];
-    batch.forEach((attempt, at) => {
+    batch.forEach(({ call, onReply }, at) => {
       const reply = replies[at];
-      if (isKept(reply)) this.#await(attempt, this.#fetch(id, reply.kept));
-      else settle(replyOf<R>(reply, id), (it) => tell(attempt, it));
+      if (!call.isOpen) return;
+      if (isKept(reply)) call.await(this.#fetch(id, reply.kept), onReply);
+      else onReply(replyOf<R>(reply, id));
     });
   }
 
   /** The leader has taken the attempt, so no failure of this request is a refusal. */
-  #fetch(leaderId: ServerId, ticket: string): Effect.Effect<Reply<R>, RequestError> {
-    return Effect.matchEffect(this.#parts.calls.ask(leaderId, CALLS.kept, ticket), {
-      onSuccess: (reply) => replyOf<R>(reply, leaderId),
-      onFailure: (error) => {
+  #fetch(leaderId: ServerId, ticket: string): Task<Reply<R>> {
+    const request = this.#host.leaderCalls.ask(leaderId, CALLS.kept, ticket);
+    const policy: Policy<Reply<R>> = (call) =>
+      call.await(request, (answer) => {
+        if ("value" in answer) return call.end(replyOf<R>(answer.value, leaderId));
+        const { error } = answer;
         // The request was not sent. The queue empties, or its connection ends.
-        if (error._tag === "Refused" && error.reason === "overloaded")
-          return Effect.delay(this.#fetch(leaderId, ticket), RETRY_MS);
+        if (error._tag === "Refused" && error.reason === "overloaded") return call.retry();
         const message = `a large answer of ${nameOf(leaderId)} did not arrive: ${error.message}`;
-        return Effect.fail(new OutcomeUnknown({ message }));
-      },
-    });
-  }
-
-  #await(attempt: Attempt<R>, request: Effect.Effect<Reply<R>, RequestError>): void {
-    if (attempt.call.isOpen) this.#fork([attempt], request).addObserver((it) => tell(attempt, it));
-  }
-
-  /** Runs `request` as long as a caller waits for one of its `attempts`. */
-  #fork<A, E>(attempts: readonly Attempt<R>[], request: Effect.Effect<A, E>): Fiber.Fiber<A, E> {
-    const fiber = this.#parts.run(request);
-    let waiting = attempts.length;
-    const onCancel = (): void => {
-      if (--waiting === 0) fiber.interruptUnsafe();
-    };
-    for (const { call } of attempts) call.onCancel = onCancel;
-    return fiber;
+        call.end({ error: new OutcomeUnknown({ message }) });
+      });
+    return repeated(this.#host, () => policy);
   }
 }

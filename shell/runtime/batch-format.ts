@@ -3,20 +3,16 @@
  * the answer is the list of their replies, in the same order.
  */
 import { serialize } from "node:v8";
-import * as Cause from "effect/Cause";
-import * as Effect from "effect/Effect";
-import * as Exit from "effect/Exit";
 import type { ServerId } from "../../kernel/index.ts";
 import { parsedJson } from "../interfaces/error-message.ts";
-import { OutcomeUnknown, type RequestError } from "../interfaces/server.ts";
+import type { Result } from "../interfaces/task.ts";
 import {
   cloneIn,
+  decodedAnswer,
   type EncodedAnswer,
   failureAnswer,
-  outcomeOf,
   unsendable,
 } from "./answer-format.ts";
-import { type Call, type Ended, errorOf } from "./call.ts";
 import { isExactAsJson } from "./plain-response.ts";
 
 /** Names among the `LeaderCalls`. */
@@ -44,7 +40,7 @@ const ATTEMPT_BYTES = 128;
 const BYTES_PER_CHAR = 6;
 
 /** Divides `attempts` into requests that the transport can carry. A large command goes alone. */
-export function batchesOf<A extends { readonly call: Pick<Call<unknown>, "command"> }>(
+export function batchesOf<A extends { readonly command: string }>(
   attempts: readonly A[],
   maxMessageBytes: number,
 ): readonly (readonly A[])[] {
@@ -52,7 +48,7 @@ export function batchesOf<A extends { readonly call: Pick<Call<unknown>, "comman
   let batch: A[] = [];
   let room = 0;
   for (const attempt of attempts) {
-    const bytes = ATTEMPT_BYTES + BYTES_PER_CHAR * attempt.call.command.length;
+    const bytes = ATTEMPT_BYTES + BYTES_PER_CHAR * attempt.command.length;
     if (bytes > room || batch.length === MAX_ATTEMPTS) {
       batch = [];
       batches.push(batch);
@@ -75,12 +71,9 @@ export function bytesOf(reply: Encoded): number {
   return 3 * (typeof reply === "string" ? reply : JSON.stringify(reply)).length;
 }
 
-export function encodeReply(exit: Ended<Reply<unknown>>): Encoded {
-  if (Exit.isFailure(exit))
-    return failureAnswer(
-      errorOf(exit) ?? new OutcomeUnknown({ message: Cause.pretty(exit.cause) }),
-    );
-  const reply = exit.value;
+export function encodeReply(result: Result<Reply<unknown>>): Encoded {
+  if ("error" in result) return failureAnswer(result.error);
+  const reply = result.value;
   try {
     const isJson = typeof reply === "object" && isExactAsJson(reply.response);
     return isJson ? JSON.stringify(reply.response) : serialize(reply);
@@ -94,13 +87,10 @@ export function isKept(encoded: unknown): encoded is Kept {
 }
 
 /** Anything that `encodeReply` cannot have made leaves the outcome unknown. */
-export function replyOf<R>(
-  encoded: unknown,
-  from: ServerId,
-): Effect.Effect<Reply<R>, RequestError> {
+export function replyOf<R>(encoded: unknown, from: ServerId): Result<Reply<R>> {
   // A copy, because bytes in a response would keep the whole answer in memory.
   if (ArrayBuffer.isView(encoded)) return cloneIn(Buffer.from(encoded as Uint8Array), from);
   const response = typeof encoded === "string" ? parsedJson(encoded) : undefined;
-  if (response !== undefined) return Effect.succeed({ response: response as R });
-  return outcomeOf({ failure: Object(encoded).failure }, from);
+  if (response !== undefined) return { value: { response: response as R } };
+  return decodedAnswer({ failure: Object(encoded).failure }, from);
 }

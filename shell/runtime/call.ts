@@ -1,29 +1,43 @@
 /**
- * A command of a session or a forwarded proposal, from `propose` to its answer. It is a record with
- * callbacks, because a fiber for each call would cost more than replicating its command.
+ * One call of a program, from its first attempt to its answer: a command of a session, a forwarded
+ * proposal, a read, or a change of members. They differ only in their `Policy`.
  */
-import type * as Effect from "effect/Effect";
-import * as Exit from "effect/Exit";
-import * as Option from "effect/Option";
-import { type Cancellable, settle } from "../interfaces/internals.ts";
-import type { RequestError } from "../interfaces/server.ts";
 
-export type Ended<A> = Exit.Exit<A, RequestError>;
+import type { Clock, Condition, News } from "../interfaces/clock.ts";
+import { wait } from "../interfaces/clock.ts";
+import type { RequestError } from "../interfaces/errors.ts";
+import type { Route } from "../interfaces/status.ts";
+import type { Answer, Cancel, Result, Task } from "../interfaces/task.ts";
 
-/** Undefined after a success, a defect or an interruption. */
-export function errorOf(exit: Ended<unknown>): RequestError | undefined {
-  return Option.getOrUndefined(Exit.findErrorOption(exit));
+/** What a call needs of its server. */
+export interface CallHost {
+  readonly clock: Clock;
+  readonly route: () => Route;
+  /** The driver tells of each new leader, term or role, and of its own stop. */
+  readonly routeNews: News;
 }
 
-export class Call<R> implements Cancellable {
-  readonly command: string;
-  /** Ends the work that the call waits for at present. */
-  onCancel: (() => void) | null = null;
-  #answer: ((exit: Ended<R>) => void) | null;
-  readonly #finalizers: ((exit: Ended<unknown>) => void)[] = [];
+/** Makes one attempt, which must lead to `call.end` or to `call.retry`. */
+export type Policy<A, E = RequestError> = (call: Call<A, E>) => void;
 
-  constructor(command: string, answer: (exit: Ended<R>) => void) {
-    this.command = command;
+/** The longest pause between two attempts. Thousands of calls may wait during an election. */
+export const RETRY_MS = 100;
+
+export class Call<A, E = RequestError> {
+  /** The route at which the latest attempt began. */
+  route!: Route;
+  /** The time of its pauses, and that in a queue which did not move. */
+  waitedMs = 0;
+  /** Ends the work that the call waits for at present. */
+  onCancel: Cancel | undefined;
+  readonly #host: CallHost;
+  readonly #policy: Policy<A, E>;
+  readonly #finalizers: ((result: Result<A, E> | null) => void)[] = [];
+  #answer: Answer<A, E> | null;
+
+  constructor(host: CallHost, policy: Policy<A, E>, answer: Answer<A, E>) {
+    this.#host = host;
+    this.#policy = policy;
     this.#answer = answer;
   }
 
@@ -31,29 +45,73 @@ export class Call<R> implements Cancellable {
     return this.#answer !== null;
   }
 
-  /** `finalizer` runs once, however the call ends, and before the caller is answered. */
-  addFinalizer(finalizer: (exit: Ended<unknown>) => void): void {
-    this.#finalizers.push(finalizer);
+  attempt(): void {
+    this.route = this.#host.route();
+    this.#policy(this);
   }
 
-  /** Only the first outcome counts. */
-  end(outcome: Effect.Effect<R, RequestError>): void {
-    settle(outcome, (exit) => {
-      const answer = this.#answer;
-      if (answer === null) return;
-      this.#close(exit);
-      answer(exit);
+  /** Makes another attempt once `condition` holds, or after `ms`. By default: a new leader. */
+  retry(ms = RETRY_MS, condition: Condition = hasNewLeader(this.#host, this.route)): void {
+    if (!this.isOpen) return;
+    this.onCancel = wait(this.#host.clock, ms, condition, (waitedMs) => {
+      this.waitedMs += waitedMs;
+      this.attempt();
     });
   }
 
-  cancel(): void {
-    if (!this.isOpen) return;
-    this.#close(Exit.interrupt());
-    this.onCancel?.();
+  /** Begins the task of an attempt. Its result is passed on only while the call is open. */
+  await<B, F>(task: Task<B, F>, onResult: Answer<B, F>): void {
+    let hasEnded = false;
+    const cancel = task((result) => {
+      hasEnded = true;
+      if (this.isOpen) onResult(result);
+    });
+    if (!hasEnded) this.onCancel = cancel;
   }
 
-  #close(exit: Ended<unknown>): void {
-    this.#answer = null;
-    for (const finalizer of this.#finalizers) finalizer(exit);
+  /** `finalizer` runs once, before the caller is answered. It gets null if the call is cancelled. */
+  addFinalizer(finalizer: (result: Result<A, E> | null) => void): void {
+    this.#finalizers.push(finalizer);
   }
+
+  /** Only the first result counts. */
+  end(result: Result<A, E>): void {
+    const answer = this.#answer;
+    if (answer === null) return;
+    this.#close(result);
+    answer(result);
+  }
+
+  readonly cancel: Cancel = () => {
+    if (!this.isOpen) return;
+    this.#close(null);
+    this.onCancel?.();
+  };
+
+  #close(result: Result<A, E> | null): void {
+    this.#answer = null;
+    for (const finalizer of this.#finalizers) finalizer(result);
+  }
+}
+
+/** A call that needs no place in the queue. `makePolicy` runs for each call, which has own state. */
+export function repeated<A, E = RequestError>(
+  host: CallHost,
+  makePolicy: () => Policy<A, E>,
+): Task<A, E> {
+  return (answer) => {
+    const call = new Call(host, makePolicy(), answer);
+    call.attempt();
+    return call.cancel;
+  };
+}
+
+/** Another attempt may go otherwise than that on the route `before`. */
+function hasNewLeader({ route, routeNews }: CallHost, before: Route): Condition {
+  const holds = (): boolean => {
+    const { role, leaderId, term } = route();
+    if (role === "stopped") return before.role !== "stopped";
+    return leaderId !== null && (leaderId !== before.leaderId || term !== before.term);
+  };
+  return { news: routeNews, holds };
 }

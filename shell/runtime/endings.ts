@@ -1,6 +1,6 @@
 /** What an error means to the rule for retries. */
 import type { Ending } from "../../state-machine/retry-rule.ts";
-import type { Refused, RequestError } from "../interfaces/server.ts";
+import type { Refused, RequestError } from "../interfaces/errors.ts";
 
 /** These refusals come from the state of the cluster, which soon changes. */
 const PASSING: readonly Refused["reason"][] = [

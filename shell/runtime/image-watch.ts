@@ -1,6 +1,6 @@
 /** What keeps a server from giving or taking images: its alarms, and when it tries again. */
 import type { ServerId } from "../../kernel/index.ts";
-import type { ImageHealth } from "../driver/driver-io.ts";
+import type { ImageHealth } from "../driver/machine-disk.ts";
 import type { Diagnosis } from "../participation/codes.ts";
 import { Damaged } from "../storage/errors.ts";
 import { freeBytes, NoRoom, reserveFor } from "../storage/room.ts";

@@ -1,13 +1,10 @@
 /** What a membership call does after each attempt at the leader, as one pure function. */
 import { isVoter } from "../../kernel/index.ts";
 import { afterAttempt } from "../../state-machine/retry-rule.ts";
-import {
-  OutcomeUnknown,
-  Refused,
-  type RequestError,
-  removalText,
-  type Status,
-} from "../interfaces/server.ts";
+import type { RequestError } from "../interfaces/errors.ts";
+import { OutcomeUnknown, Refused } from "../interfaces/errors.ts";
+import type { Status } from "../interfaces/status.ts";
+import { removalText } from "../interfaces/status.ts";
 import { tagged } from "../participation/codes.ts";
 import { nameOf, withNames } from "../participation/names.ts";
 import { endingOf } from "./endings.ts";

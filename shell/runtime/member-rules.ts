@@ -1,13 +1,26 @@
 /** Which membership calls make sense, and which ids the names in a call stand for. */
 import { type Configuration, isMember, type ServerId } from "../../kernel/index.ts";
-import type { Driver } from "../driver/driver.ts";
-import { expectedName, isName, memberIds } from "../driver/request-batcher.ts";
+import type { Fitness } from "../driver/fitness.ts";
+import type { ServerRequest } from "../driver/requests.ts";
 import type { AddressBook } from "../identity/address-book.ts";
+import type { Admission } from "../interfaces/admission.ts";
+import type { News } from "../interfaces/clock.ts";
 import type { Link } from "../interfaces/link.ts";
-import type { MemberOptions } from "../interfaces/server.ts";
-import { idsOf, isLaterId, nameOf, nextId, RESERVED_TEXT } from "../participation/names.ts";
+import type { MemberOptions } from "../interfaces/membership.ts";
+import type { Status } from "../interfaces/status.ts";
+import type { PeerRegistry } from "../interfaces/store.ts";
+import {
+  expectedName,
+  idsOf,
+  isLaterId,
+  isName,
+  memberIds,
+  nameOf,
+  nextId,
+  RESERVED_TEXT,
+} from "../participation/names.ts";
+import type { CallHost } from "./call.ts";
 import type { CallQueue } from "./call-queue.ts";
-import type { Ask } from "./server-handle.ts";
 
 /** `id` is to be a member, and `old` none. A removal has only `old`. */
 export interface Change extends Omit<MemberOptions, "waitMs"> {
@@ -19,20 +32,29 @@ export interface Change extends Omit<MemberOptions, "waitMs"> {
   readonly isAdded?: boolean;
 }
 
-export interface MembershipParts<S, R> {
-  readonly driver: Driver<S, R>;
-  readonly ask: Ask<S, R>;
-  readonly queue: CallQueue;
+/** What the changes of members need of their server. */
+export interface MembersHost extends CallHost {
+  /** The driver tells of the end of each batch of inputs. */
+  readonly batchNews: News;
+  readonly enqueue: (request: ServerRequest<unknown, unknown>) => void;
+  readonly status: () => Status;
+  /** The members, unless a change of them is not applied yet. */
+  readonly settledMembers: () => Configuration | null;
+  /** Whether a change to these voters must wait until the log has bound their incarnations. */
+  readonly awaitsIdentityOf: (voters: readonly ServerId[]) => boolean;
+  readonly fitness: Fitness;
+  readonly admission: Admission;
+  readonly peerRegistry: Pick<PeerRegistry, "removed" | "isRemoved">;
   readonly addresses: AddressBook;
-  readonly link: Link;
+  readonly queue: CallQueue;
+  readonly link: Pick<Link, "canonicalAddress" | "whyNotDial" | "dialsAddresses">;
   readonly electionTimeout: number;
-  readonly now: () => number;
 }
 
 /** Credentials carry all names and addresses, several times a second. */
 const MAX_CHARS = 300;
 
-export function canonical(link: Link, address: unknown): string | null {
+export function canonical(link: MembersHost["link"], address: unknown): string | null {
   if (typeof address !== "string" || !isName(address) || address.length > MAX_CHARS) return null;
   return link.canonicalAddress(address);
 }
@@ -46,7 +68,7 @@ const NEEDS: Readonly<Record<Change["kind"], readonly ("old" | "id" | "address")
 };
 
 /** What is wrong with a change, whoever the members are; null if nothing is. */
-export function inputErrorOf<S, R>({ link }: MembershipParts<S, R>, change: Change): string | null {
+export function inputErrorOf({ link }: MembersHost, change: Change): string | null {
   if (!Object.hasOwn(NEEDS, change.kind)) return `${change.kind} is no change of a member`;
   for (const field of ["old", "id", "address"] as const) {
     const value = change[field];
@@ -66,11 +88,7 @@ export function inputErrorOf<S, R>({ link }: MembershipParts<S, R>, change: Chan
   return flag === undefined ? null : `${flag}: expected true or false`;
 }
 
-export function isAt<S, R>(
-  { addresses, link }: MembershipParts<S, R>,
-  id: ServerId,
-  address: string,
-): boolean {
+export function isAt({ addresses, link }: MembersHost, id: ServerId, address: string): boolean {
   const known = addresses.addressOf(id) ?? "";
   const isSame = (it: string): boolean => canonical(link, it) === canonical(link, address);
   return known === address || known.split(",").some(isSame);
@@ -80,19 +98,15 @@ export function isAt<S, R>(
  * The same change with ids for names. A name gets a new id if it was removed, or if its directory
  * is silent and another server has taken its place. A server that is only down keeps its id.
  */
-export function withIds<S, R>(
-  parts: MembershipParts<S, R>,
-  change: Change,
-  members: Configuration,
-): Change {
-  const { admission, fitness, requests } = parts.driver;
+export function withIds(host: MembersHost, change: Change, members: Configuration): Change {
+  const { admission, fitness, peerRegistry } = host;
   const { kind, id: name, address = "", isAdded } = change;
   const all = memberIds(members);
   const old = change.old && (idsOf(change.old, all)[0] ?? change.old);
   if (name === undefined) return { ...change, old };
   const ids = idsOf(name, all);
   const [first, latest] = [ids[0], ids.at(-1)];
-  const used = [...all, ...requests.members.removed, ...admission.boundIds];
+  const used = [...all, ...peerRegistry.removed(), ...admission.boundIds];
   const isReturn = change.old === name;
   if (idsOf(name, isReturn ? all : used).length === 0) return { ...change, old };
   // A member returns in its own role. Force could only hide that its new directory has failed.
@@ -105,22 +119,22 @@ export function withIds<S, R>(
   // The earlier directory may have come back before the later one could take its place.
   if (fitness.answers(first)) return { ...kept, id: first };
   if (fitness.answers(latest)) return kept;
-  const isLost = isAt(parts, latest, address) ? admission.isVacant(latest) : isReturn && !isAdded;
+  const isLost = isAt(host, latest, address) ? admission.isVacant(latest) : isReturn && !isAdded;
   return isLost ? renewed : kept;
 }
 
 /** Why `members` cannot be changed in this way; null if they can be, or have been. */
-export function conflictOf<S, R>(
-  parts: MembershipParts<S, R>,
+export function conflictOf(
+  host: MembersHost,
   { kind, id, address, old, learner, isAdded, mayShareAddress }: Change,
   members: Configuration,
 ): string | null {
-  const { driver, addresses, link } = parts;
+  const { admission, fitness, peerRegistry, addresses, link } = host;
   const { voters, learners } = members;
-  const wasRemoved = (it: ServerId): boolean => driver.requests.members.wasRemoved(it);
   if (old !== undefined && !isMember(members, old)) {
     const isDone = id === undefined || (learner ? learners : voters).includes(id);
-    if (!isDone || !wasRemoved(old)) return `${old} is not a member${id === old ? ": add it" : ""}`;
+    if (!isDone || !peerRegistry.isRemoved(old))
+      return `${old} is not a member${id === old ? ": add it" : ""}`;
   } else if (old !== undefined && id !== undefined) {
     if (voters.includes(id))
       return `${id} is a voter already, so it cannot take the place of ${old}`;
@@ -132,25 +146,25 @@ export function conflictOf<S, R>(
   if (id === undefined) return null;
   const isReturn = kind === "replace" && old === undefined;
   const needsLaterId = isReturn || (isLaterId(id) && !isMember(members, id));
-  const error = needsLaterId ? driver.admission.whyNoReturn(id) : null;
+  const error = needsLaterId ? admission.whyNoReturn(id) : null;
   if (error !== null) return error;
   if (!isMember(members, id)) {
     if (kind === "promote" || kind === "move" || isAdded) return `${id} is not a member`;
-    const own = driver.route.id;
+    const own = host.route().id;
     if (link.dialsAddresses && addresses.addressOf(own)?.endsWith(":0"))
       return `${own} has port 0, so ${id} could not reach it: start ${own} with a fixed port`;
   }
   const twin = voters.find((it) => it !== id && nameOf(it) === nameOf(id));
-  if (twin !== undefined && kind !== "move" && driver.fitness.answers(twin))
+  if (twin !== undefined && kind !== "move" && fitness.answers(twin))
     return `two servers run as ${id}: stop the one at ${addresses.addressOf(twin)}, or the new one`;
   if (address === undefined || isAdded) return null;
-  if (isMember(members, id) && isAt(parts, id, address)) return null;
+  if (isMember(members, id) && isAt(host, id, address)) return null;
   const present = isMember(members, id) && kind !== "move" && addresses.addressOf(id);
   // The attempt waits for such a server to fall silent.
   if (present && isReturn) return null;
   if (present) return `${id} is a member already, at ${present}: moveMember changes its address`;
   const other = memberIds(members).find(
-    (it) => it !== old && nameOf(it) !== nameOf(id) && isAt(parts, it, address),
+    (it) => it !== old && nameOf(it) !== nameOf(id) && isAt(host, it, address),
   );
   const isTaken = other !== undefined && link.dialsAddresses && !mayShareAddress;
   return isTaken ? `${address} is the address of ${other}` : null;

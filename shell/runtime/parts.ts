@@ -2,6 +2,9 @@
 import * as Effect from "effect/Effect";
 import type * as Scope from "effect/Scope";
 import type { ServerId } from "../../kernel/index.ts";
+import type { Clock } from "../interfaces/clock.ts";
+import type { StorageError, TransportError } from "../interfaces/errors.ts";
+import type { StartableLink } from "../interfaces/handles.ts";
 import {
   Handle,
   type LinkSource,
@@ -10,14 +13,13 @@ import {
   type StoreSource,
   Transport,
 } from "../interfaces/handles.ts";
-import type { Link } from "../interfaces/link.ts";
 import { type Logger, logFunctionOf, warningLogger } from "../interfaces/log.ts";
-import type { StorageError, TransportError } from "../interfaces/services.ts";
 import type { Store } from "../interfaces/store.ts";
 
 export interface Parts {
   readonly store: Store;
-  readonly link: Link;
+  readonly link: StartableLink;
+  readonly clock: Clock;
   /** Both are stand-ins within one process. */
   readonly isLocal: boolean;
 }
@@ -63,7 +65,7 @@ export const openParts = Effect.fnUntraced(function* (
   yield* storage.check;
   yield* transport.check;
   const store = yield* storage.open(startOf(options, transport.hasAnyPort));
-  return { store, link: transport.link, isLocal };
+  return { store, link: transport.link, clock: transport.clock, isLocal };
 });
 
 /** Throws RangeError if a part belongs to another server, or the two belong to two clusters. */

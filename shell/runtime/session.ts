@@ -4,9 +4,6 @@
  */
 
 import { randomBytes } from "node:crypto";
-import type * as Cause from "effect/Cause";
-import * as Effect from "effect/Effect";
-import * as Exit from "effect/Exit";
 import {
   afterFailure,
   beforeAttempt,
@@ -16,17 +13,21 @@ import {
   firstCommand,
   nextCommand,
 } from "../../state-machine/retry-rule.ts";
-import type { Driver } from "../driver/driver.ts";
-import { effectOf, type ServerRequest } from "../driver/requests.ts";
-import { proposeBy, type Route, settle } from "../interfaces/internals.ts";
-import { OutcomeUnknown, Refused, type RequestError, type Session } from "../interfaces/server.ts";
+import type { ServerRequest } from "../driver/requests.ts";
+import { resultOfCommand } from "../driver/requests.ts";
+import type { RequestError } from "../interfaces/errors.ts";
+import { OutcomeUnknown, Refused } from "../interfaces/errors.ts";
+import type { Answer, Result, Task } from "../interfaces/task.ts";
+import type { Outcome } from "../outcomes/apply-entry.ts";
+import type { OpenCalls } from "../outcomes/sessions.ts";
 import { callOf, headerText } from "../outcomes/sessions.ts";
 import type { ErrorCode } from "../participation/codes.ts";
+import type { Permissions } from "../participation/participation.ts";
 import type { Reply } from "./batch-format.ts";
-import { Call, type Ended, errorOf } from "./call.ts";
+import type { Policy } from "./call.ts";
+import { Call } from "./call.ts";
 import { endingOf } from "./endings.ts";
-import type { ForwardingParts } from "./forwarded-proposals.ts";
-import { pause, RETRY_MS } from "./forwarding.ts";
+import type { ProposalHost } from "./forwarded-proposals.ts";
 
 /** A command is sent again for so many election timeouts, and at least so many milliseconds. */
 const PATIENCE = { timeouts: 20, leastMs: 15_000 };
@@ -38,6 +39,7 @@ const LOST = "the command has run once: its outcome is lost";
 /** A session while it has a call. */
 interface Busy<R> {
   readonly call: Call<R>;
+  readonly text: string;
   readonly deadline: number;
   command: Command;
 }
@@ -49,122 +51,118 @@ type Setback = RequestError | "applied" | "expired";
 const newClient = (): number => Number(randomBytes(8).readBigUInt64BE() >> 12n) + 1;
 
 /** What a session needs of its server. */
-export interface SessionParts<S, R> extends ForwardingParts<R> {
-  readonly driver: Driver<S, R>;
-  readonly enqueue: (request: ServerRequest<S, R>) => void;
+export interface SessionHost<R> extends ProposalHost<R> {
+  readonly enqueue: (request: ServerRequest<unknown, R>) => void;
+  readonly permissions: Pick<Permissions, "may">;
+  readonly openCalls: OpenCalls<Outcome<R>>;
   readonly electionTimeout: number;
-  readonly now: () => number;
 }
 
-/** All handles of one server are this object, so one for each request costs nothing. */
-export class ServerSession<S, R> implements Session<R> {
-  readonly #parts: SessionParts<S, R>;
-  readonly #route: Effect.Effect<Route>;
+/** All handles of one server share this object, so one for each request costs nothing. */
+export class ServerSession<R> {
+  readonly #host: SessionHost<R>;
   /** The latest command of each session that has no call. A session has one call at a time. */
   readonly #idle: Command[] = [];
 
-  constructor(parts: SessionParts<S, R>) {
-    this.#parts = parts;
-    this.#route = Effect.sync(parts.route);
+  constructor(host: SessionHost<R>) {
+    this.#host = host;
   }
 
-  readonly propose: Session<R>["propose"] = proposeBy<R>((command, answer) => {
-    const { enqueue, fits, queue } = this.#parts;
-    const call = new Call(command, answer);
-    // This server refuses what is no text or too large, and says why.
-    if (typeof command !== "string" || !fits(command))
-      enqueue({ kind: "propose", command, answer: (it) => call.end(it) });
-    else queue.enter("session", call, (stalledMs) => this.#send(this.#begin(call, stalledMs)));
-    return call;
-  });
+  readonly propose =
+    (command: string): Task<R> =>
+    (answer) => {
+      const { enqueue, canSend, queue } = this.#host;
+      if (!canSend(command)) return void enqueue({ kind: "propose", command, answer });
+      let session: Busy<R> | undefined;
+      const policy: Policy<R> = (call) => {
+        // During a pause, this server may have run the command of an earlier attempt.
+        const outcome = session && this.#outcome(session);
+        if (outcome) return call.end(outcome);
+        session ??= this.#begin(call, command);
+        this.#send(session);
+      };
+      const call = new Call(this.#host, policy, answer);
+      queue.enter("session", command, call);
+      return call.cancel;
+    };
 
-  #begin(call: Call<R>, stalledMs: number): Busy<R> {
-    const { driver, electionTimeout } = this.#parts;
+  #begin(call: Call<R>, text: string): Busy<R> {
+    const { openCalls, electionTimeout, clock } = this.#host;
     const ms = Math.max(PATIENCE.leastMs, PATIENCE.timeouts * electionTimeout);
     const last = this.#idle.pop();
     const command = last === undefined ? firstCommand(newClient()) : nextCommand(last);
-    const session = { call, deadline: this.#parts.now() + ms - stalledMs, command };
-    driver.openCalls.set(command.header.client, { sequence: command.header.sequence });
+    const session = { call, text, deadline: clock.now() + ms - call.waitedMs, command };
+    openCalls.set(command.header.client, { sequence: command.header.sequence });
     call.addFinalizer(() => this.#end(session.command));
     return session;
   }
 
   /** Also after an unknown outcome: a copy that arrives after the next command does not run. */
   #end(command: Command): void {
-    this.#parts.driver.openCalls.delete(command.header.client);
+    this.#host.openCalls.delete(command.header.client);
     this.#idle.push(command);
   }
 
   /** The outcome of an open call, if this server has run its command and may say so. */
-  #outcome({ command }: Busy<R>): Effect.Effect<R, RequestError> | undefined {
-    const { openCalls, permissions } = this.#parts.driver;
+  #outcome({ command }: Busy<R>): Result<R> | undefined {
+    const { openCalls, permissions } = this.#host;
     const outcome = callOf(openCalls, command.header)?.outcome;
-    return outcome && permissions.may("reveal") ? effectOf(outcome) : undefined;
+    return outcome && permissions.may("reveal") ? resultOfCommand(outcome) : undefined;
   }
 
   #send(session: Busy<R>): void {
-    const { route, queue, sender } = this.#parts;
-    const { call } = session;
-    const before = route();
+    const { queue, sender } = this.#host;
+    const { call, text } = session;
+    const before = call.route;
     const decision = beforeAttempt(session.command, before.appliedIndex, queue.stage === "closed");
-    if (adopt(session, decision) === "deny") return call.end(queue.stopping);
-    const onReply = (reply: Ended<Reply<R>>): void => this.#replied(session, before, reply);
-    sender.send({ call, header: headerText(session.command.header), onReply }, before);
+    if (adopt(session, decision) === "deny") return queue.refuse(call);
+    const onReply: Answer<Reply<R>> = (reply) => this.#replied(session, reply);
+    sender.send({ call, command: text, header: headerText(session.command.header), onReply });
   }
 
-  #replied(session: Busy<R>, before: Route, exit: Ended<Reply<R>>): void {
-    if (Exit.isFailure(exit)) return this.#failed(session, before, exit.cause);
-    const reply = exit.value;
-    if (typeof reply === "object") return session.call.end(Exit.succeed(reply.response));
-    this.#goOn(session, before, reply);
+  #replied(session: Busy<R>, result: Result<Reply<R>>): void {
+    if ("error" in result) return this.#failed(session, result.error);
+    const reply = result.value;
+    if (typeof reply === "object") return session.call.end({ value: reply.response });
+    this.#goOn(session, reply);
   }
 
-  #failed(session: Busy<R>, before: Route, cause: Cause.Cause<RequestError>): void {
-    const failure = Exit.failCause(cause);
-    const error = errorOf(failure);
-    if (error === undefined || error._tag === "MachineFailed") return session.call.end(failure);
-    this.#goOn(session, before, error);
+  #failed(session: Busy<R>, error: RequestError): void {
+    if (error._tag === "MachineFailed") return session.call.end({ error });
+    this.#goOn(session, error);
   }
 
-  #goOn(session: Busy<R>, before: Route, setback: Setback): void {
-    const { driver } = this.#parts;
+  #goOn(session: Busy<R>, setback: Setback): void {
+    const { permissions, route, clock } = this.#host;
     const { call, deadline, command } = session;
-    const hasTime = this.#parts.now() < deadline && driver.permissions.may("reveal");
+    const hasTime = clock.now() < deadline && permissions.may("reveal");
+    const { removedAt, lastIndex } = route();
     // A server with an empty log may be about to be added.
-    const isRemoved = driver.permissions.is("removed") && driver.status.lastIndex > 0;
+    const isRemoved = removedAt !== null && lastIndex > 0;
     const failure = failureOf(setback);
     const action = adopt(session, afterFailure(command, failure, hasTime, isRemoved));
-    if (action === "retry") return this.#retry(session, before);
+    if (action === "retry") return call.retry();
     if (action === "look")
-      return this.#lookHere(session, before, failure === "applied" ? LOST : EXPIRED_IN_DOUBT);
+      return this.#lookHere(session, failure === "applied" ? LOST : EXPIRED_IN_DOUBT);
     const error = typeof setback === "string" ? notCaughtUp() : setback;
-    if (action === "deny") return call.end(Exit.fail(error));
+    if (action === "deny") return call.end({ error });
     const why = failure === "unknown" ? "" : IN_DOUBT;
     const code = "code" in error ? error.code : undefined;
     call.end(this.#outcome(session) ?? unknown(why + error.message, code));
   }
 
   /** After a read, this server has passed each attempt that is committed. */
-  #lookHere(session: Busy<R>, before: Route, message: string): void {
+  #lookHere(session: Busy<R>, message: string): void {
     const { call } = session;
     const outcome = this.#outcome(session);
     if (outcome) return call.end(outcome);
-    const onRead = (exit: Ended<S>): void => {
-      if (Exit.isFailure(exit)) this.#failed(session, before, exit.cause);
-      else call.end(this.#outcome(session) ?? unknown(message));
-    };
-    this.#parts.enqueue({ kind: "read", isQueued: true, answer: (it) => settle(it, onRead) });
-  }
-
-  #retry(session: Busy<R>, before: Route): void {
-    const { call } = session;
-    this.#parts.run(pause(this.#route, before, RETRY_MS)).addObserver(() => {
+    const answer: Answer<unknown> = (read) => {
       // The session of a cancelled call may have another command by now.
       if (!call.isOpen) return;
-      const outcome = this.#outcome(session);
-      if (outcome) call.end(outcome);
-      else this.#send(session);
-    });
+      if ("error" in read) this.#failed(session, read.error);
+      else call.end(this.#outcome(session) ?? unknown(message));
+    };
+    this.#host.enqueue({ kind: "read", isQueued: true, answer });
   }
 }
 
@@ -186,6 +184,6 @@ function notCaughtUp(): RequestError {
   return new Refused({ reason: "not-ready", leaderId: null, detail });
 }
 
-function unknown(message: string, code?: ErrorCode): Effect.Effect<never, OutcomeUnknown> {
-  return Effect.fail(new OutcomeUnknown({ message, code }));
+function unknown(message: string, code?: ErrorCode): Result<never> {
+  return { error: new OutcomeUnknown({ message, code }) };
 }

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { messageOf } from "../interfaces/error-message.ts";
-import { StorageError } from "../interfaces/services.ts";
+import { StorageError } from "../interfaces/errors.ts";
 import { tagged } from "../participation/codes.ts";
 import { diagnose, fail } from "../storage/errors.ts";
 import { removeDatabase } from "./sqlite-image.ts";

@@ -2,7 +2,7 @@
 
 import { SnapshotError } from "../../state-machine/state-machine.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { JournalError, StorageError } from "../interfaces/services.ts";
+import { JournalError, StorageError } from "../interfaces/errors.ts";
 import { localCauseOf } from "../outcomes/shared-failure.ts";
 import {
   CodedError,
@@ -114,4 +114,8 @@ export function withErrorContext<A>(where: string, work: () => A): A {
   } catch (error) {
     throw storageError(where, error);
   }
+}
+
+export function asStorageError(error: unknown): StorageError {
+  return error instanceof StorageError ? error : new StorageError(diagnose(error));
 }

@@ -12,9 +12,9 @@ import {
   type ServerId,
   type Snapshot,
 } from "../../kernel/index.ts";
+import { StorageError } from "../interfaces/errors.ts";
 import { Handle, type Storage } from "../interfaces/handles.ts";
 import type { StoredIdentity } from "../interfaces/identity.ts";
-import { StorageError } from "../interfaces/services.ts";
 import {
   collected,
   type SnapshotSource,

@@ -12,7 +12,7 @@ import {
   type Snapshot,
 } from "../../kernel/index.ts";
 import { unlessThrows } from "../interfaces/error-message.ts";
-import type { StorageError } from "../interfaces/services.ts";
+import type { StorageError } from "../interfaces/errors.ts";
 import {
   checkDatabase,
   checkUnlocked,

@@ -3,8 +3,8 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { initialDurable } from "../../kernel/index.ts";
+import type { StorageError } from "../interfaces/errors.ts";
 import { Handle, type Start, Storage, type StoreSource } from "../interfaces/handles.ts";
-import type { StorageError } from "../interfaces/services.ts";
 import { checkUnlocked } from "./database.ts";
 import { storageError } from "./errors.ts";
 import { mayStartEmpty, warnOfCreate } from "./first-start.ts";

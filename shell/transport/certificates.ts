@@ -4,8 +4,8 @@ import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import type { ServerId } from "../../kernel/index.ts";
+import type { TransportError } from "../interfaces/errors.ts";
 import type { LogFunction } from "../interfaces/log.ts";
-import type { TransportError } from "../interfaces/services.ts";
 import { nameOf } from "../participation/names.ts";
 import type { TlsOptions } from "./options.ts";
 

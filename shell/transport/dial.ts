@@ -7,7 +7,7 @@ import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
 import type * as Scope from "effect/Scope";
 import type { ServerId } from "../../kernel/index.ts";
-import { TransportError } from "../interfaces/services.ts";
+import { TransportError } from "../interfaces/errors.ts";
 import { isCode } from "../participation/codes.ts";
 import { validateIdentity } from "./certificates.ts";
 import { decoderOf, encode } from "./codec.ts";

@@ -1,24 +1,14 @@
 /** Answers the requests of peers. Before a stop it drains, so that none has an unknown outcome. */
 import type { Socket } from "node:net";
-import * as Effect from "effect/Effect";
-import type * as Fiber from "effect/Fiber";
 import type { AnswerPeer } from "../interfaces/link.ts";
+import { isCall } from "../interfaces/link.ts";
 import { decode, encode } from "./codec.ts";
 import { endIfStalled } from "./dial.ts";
 import { FRAME, frame } from "./frames.ts";
 import { type ConnectionHandler, refusalFrame } from "./inbound.ts";
 import type { OwnSettings } from "./settings.ts";
 
-export type Fork = <A>(effect: Effect.Effect<A>) => Fiber.Fiber<A>;
-
 export const NOT_SERVED = "this server answers no requests";
-
-/** The field that marks the shell's own requests, and their answers. */
-export const CALL = "quorate.call";
-
-export function isCall(it: unknown): it is { readonly [CALL]: unknown } {
-  return typeof it === "object" && it !== null && CALL in it;
-}
 
 /** Writes at the end of this turn of the event loop, with all others. */
 export function write(socket: Socket, bytes: Buffer): void {
@@ -56,38 +46,38 @@ export class RequestHandler {
     this.#answerCall = answer;
   };
 
-  readonly drain: Effect.Effect<void> = Effect.callback((resume) => {
-    this.#onDrained = () => resume(Effect.void);
-    if (this.#connections.size === 0) return this.#onDrained();
+  readonly drain = (): Promise<void> => {
+    const { promise: drained, resolve } = Promise.withResolvers<void>();
+    this.#onDrained = resolve;
+    if (this.#connections.size === 0) resolve();
     // A peer reads nothing behind its welcome until it has asked.
     for (const it of this.#connections) if (it.lastId > 0) this.#dismissIfAnswered(it);
-  });
+    return drained;
+  };
 
-  readonly handler = (fork: Fork): ConnectionHandler => {
+  readonly handler: ConnectionHandler = (peer, socket, reader) => {
     const { limits, counts } = this.#settings;
-    return (peer, socket, reader) => {
-      reader.maxBody = limits.maxFrameBytes;
-      const connection = this.#open(socket);
-      return (type, body) => {
-        const { id, request } = (decode(body) ?? {}) as Record<string, unknown>;
-        if (type !== FRAME.request || typeof id !== "number") {
-          counts.add("refused_frame_type");
-          socket.destroy();
-          return false;
-        }
-        const answer = isCall(request) ? this.#answerCall : this.#answer;
-        if (this.#onDrained !== null) {
-          this.#dismissIfAnswered(connection);
-          return false;
-        }
-        counts.add("requests_received");
-        connection.lastId = Math.max(connection.lastId, id);
-        connection.unanswered++;
-        const reply = (it: object): void => this.#reply(connection, id, it);
-        if (answer === null) reply({ reason: NOT_SERVED });
-        else fork(Effect.map(answer(peer, request), (it) => reply({ answer: it })));
-        return true;
-      };
+    reader.maxBody = limits.maxFrameBytes;
+    const connection = this.#open(socket);
+    return (type, body) => {
+      const { id, request } = (decode(body) ?? {}) as Record<string, unknown>;
+      if (type !== FRAME.request || typeof id !== "number") {
+        counts.add("refused_frame_type");
+        socket.destroy();
+        return false;
+      }
+      const answer = isCall(request) ? this.#answerCall : this.#answer;
+      if (this.#onDrained !== null) {
+        this.#dismissIfAnswered(connection);
+        return false;
+      }
+      counts.add("requests_received");
+      connection.lastId = Math.max(connection.lastId, id);
+      connection.unanswered++;
+      const reply = (it: object): void => this.#reply(connection, id, it);
+      if (answer === null) reply({ reason: NOT_SERVED });
+      else answer(peer, request, (it) => reply({ answer: it }));
+      return true;
     };
   };
 

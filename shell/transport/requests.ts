@@ -5,8 +5,10 @@
 import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
-import { OutcomeUnknown } from "../interfaces/server.ts";
-import { TransportError } from "../interfaces/services.ts";
+import { OutcomeUnknown, TransportError } from "../interfaces/errors.ts";
+import type { PeerRequest } from "../interfaces/link.ts";
+import { Dismissed, NotServed, QueueFull } from "../interfaces/link.ts";
+import type { Cancel } from "../interfaces/task.ts";
 import { decode, encode } from "./codec.ts";
 import { dial, endIfStalled } from "./dial.ts";
 import { FRAME, FrameReader, frame, readFrames } from "./frames.ts";
@@ -14,24 +16,13 @@ import { endIfSilent } from "./pings.ts";
 import { NOT_SERVED, write } from "./request-handler.ts";
 import type { Settings } from "./settings.ts";
 
-/** The peer answers no such requests. So this one had no effect, whatever the tag says. */
-export class NotServed extends OutcomeUnknown {}
-
-const notServed = (): NotServed => new NotServed({ message: "it answers no requests" });
-
-/** The request was not sent, because too many bytes wait for the peer. */
-export class QueueFull extends TransportError {}
-
-/** The peer has not taken the request, because it has handed over and stops. */
-export class Dismissed extends TransportError {}
-
-type Outcome = Effect.Effect<unknown, TransportError | OutcomeUnknown>;
+type Answer = Parameters<PeerRequest>[0];
 
 /** The requests to one peer that wait for an answer, and their connection. */
 export class RequestChannel {
   readonly #settings: Settings;
   readonly #heardAt: () => number;
-  readonly #waiting = new Map<number, (outcome: Outcome) => void>();
+  readonly #waiting = new Map<number, Answer>();
   readonly #unsent = new Map<number, Buffer>();
   readonly #dialledAt = performance.now();
   #socket: Socket | null = null;
@@ -46,28 +37,25 @@ export class RequestChannel {
     this.#heardAt = heardAt;
   }
 
-  ask(request: unknown): Outcome {
-    return Effect.callback<unknown, TransportError | OutcomeUnknown>((resume) => {
-      if (this.#ended !== null) return resume(Effect.fail(this.#ended));
-      const id = ++this.#count;
-      // Without `single`, 0.10.0 would close the connection at a request that it does not serve.
-      const bytes = frame(FRAME.request, encode({ id, request, single: true }));
-      const { maxFrameBytes, maxQueuedBytes } = this.#settings.limits;
-      const queued = this.#bytes + (this.#socket?.writableLength ?? 0);
-      if (bytes.length > maxFrameBytes || queued + bytes.length > maxQueuedBytes) {
-        return resume(Effect.fail(new QueueFull({ message: "too many bytes wait already" })));
-      }
-      this.#waiting.set(id, resume);
-      if (this.#socket !== null) write(this.#socket, bytes);
-      else {
-        this.#unsent.set(id, bytes);
-        this.#bytes += bytes.length;
-      }
-      return Effect.sync(() => {
-        this.#waiting.delete(id);
-        if (this.#unsent.delete(id)) this.#bytes -= bytes.length;
-      });
-    });
+  ask(request: unknown, answer: Answer): Cancel | undefined {
+    if (this.#ended !== null) return void answer({ error: this.#ended });
+    const id = ++this.#count;
+    // Without `single`, 0.10.0 would close the connection at a request that it does not serve.
+    const bytes = frame(FRAME.request, encode({ id, request, single: true }));
+    const { maxFrameBytes, maxQueuedBytes } = this.#settings.limits;
+    const queued = this.#bytes + (this.#socket?.writableLength ?? 0);
+    if (bytes.length > maxFrameBytes || queued + bytes.length > maxQueuedBytes)
+      return void answer({ error: new QueueFull({ message: "too many bytes wait already" }) });
+    this.#waiting.set(id, answer);
+    if (this.#socket !== null) write(this.#socket, bytes);
+    else {
+      this.#unsent.set(id, bytes);
+      this.#bytes += bytes.length;
+    }
+    return () => {
+      this.#waiting.delete(id);
+      if (this.#unsent.delete(id)) this.#bytes -= bytes.length;
+    };
   }
 
   /** Connects, and completes when the connection is lost. */
@@ -85,8 +73,8 @@ export class RequestChannel {
         const { id, answer, reason, lastId } = (decode(body) ?? {}) as Record<string, unknown>;
         if (type === FRAME.refusal && typeof lastId === "number") this.#dismissed(socket, lastId);
         if (type !== FRAME.answer || typeof id !== "number") return false;
-        const isServed = reason !== NOT_SERVED;
-        this.#waiting.get(id)?.(isServed ? Effect.succeed(answer) : Effect.fail(notServed()));
+        const error = reason === NOT_SERVED && new NotServed({ message: "it answers no requests" });
+        this.#waiting.get(id)?.(error ? { error } : { value: answer });
         this.#waiting.delete(id);
         return true;
       });
@@ -111,16 +99,16 @@ export class RequestChannel {
   #dismissed(socket: Socket, lastId: number): void {
     this.#ended = new Dismissed({ message: "it stops" });
     socket.destroy();
-    for (const [id, resume] of this.#waiting) {
+    for (const [id, answer] of this.#waiting) {
       if (id <= lastId) continue;
       this.#waiting.delete(id);
-      resume(Effect.fail(this.#ended));
+      answer({ error: this.#ended });
     }
   }
 
   #end(error: TransportError | OutcomeUnknown): void {
     this.#ended ??= new TransportError({ message: error.message });
-    for (const resume of this.#waiting.values()) resume(Effect.fail(error));
+    for (const answer of this.#waiting.values()) answer({ error });
     this.#waiting.clear();
   }
 }

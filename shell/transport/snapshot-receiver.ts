@@ -5,14 +5,11 @@
 
 import { createHash, type Hash } from "node:crypto";
 import type { Socket } from "node:net";
-import * as Deferred from "effect/Deferred";
-import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
 import type { InstallSnapshotRequest, ServerId } from "../../kernel/index.ts";
-import { unlessThrows } from "../interfaces/error-message.ts";
+import { messageOf, unlessThrows } from "../interfaces/error-message.ts";
 import type { Receiver } from "../interfaces/link.ts";
 import { LogThrottle } from "../interfaces/log.ts";
-import type { TransportError } from "../interfaces/services.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { FRAME, frame } from "./frames.ts";
 import type { MessageFilter } from "./inbound.ts";
@@ -39,24 +36,20 @@ export class SnapshotReceiver {
   private readonly settings: Settings;
   private readonly filter: MessageFilter;
   private readonly receiver: Receiver;
-  private readonly fork: (effect: Effect.Effect<void>) => void;
   /** At most one of each peer, so that memory is bounded. */
   private readonly partials = new Map<ServerId, Partial>();
   private readonly throttle = new LogThrottle();
+  /** The server has stopped, so nothing may be written to its directory any more. */
+  private isClosed = false;
 
-  constructor(
-    settings: Settings,
-    filter: MessageFilter,
-    receiver: Receiver,
-    fork: (effect: Effect.Effect<void>) => void,
-  ) {
+  constructor(settings: Settings, filter: MessageFilter, receiver: Receiver) {
     this.settings = settings;
     this.filter = filter;
     this.receiver = receiver;
-    this.fork = fork;
   }
 
   close(): void {
+    this.isClosed = true;
     for (const peer of [...this.partials.keys()]) this.forget(peer);
   }
 
@@ -152,21 +145,20 @@ export class SnapshotReceiver {
 
   private store(socket: Socket, header: SnapshotHeader, sink: SnapshotSink): void {
     const { counts } = this.settings;
-    const stored = sink.end(header.message).pipe(
-      Effect.match({
-        onSuccess: () => {
-          counts.add("snapshots_received");
-          // The receiver has taken the message, so the sender passed the non-member filter.
-          this.settings.peerRegistry.remove(header.removed);
-          socket.end(frame(FRAME.snapshotStored), () => socket.destroy());
-        },
-        onFailure: ({ message }) => {
-          counts.add("refused_snapshot");
-          refuse(socket, message);
-        },
-      }),
-    );
-    this.fork(stored);
+    const onStored = (): void => {
+      counts.add("snapshots_received");
+      // The receiver has taken the message, so the sender passed the non-member filter.
+      this.settings.peerRegistry.remove(header.removed);
+      socket.end(frame(FRAME.snapshotStored), () => socket.destroy());
+    };
+    const onRefused = (error: unknown): void => {
+      counts.add("refused_snapshot");
+      refuse(socket, messageOf(error));
+    };
+    sink
+      .end(header.message)
+      .then(() => this.isClosed || onStored())
+      .catch(onRefused);
   }
 
   /** The incomplete snapshot; null if there is no memory. Another one of this peer is forgotten. */
@@ -188,7 +180,7 @@ export class SnapshotReceiver {
       partial.refuse(reason);
     };
     const sink = receive
-      ? streamSink((chunks) => receive(header.message, chunks, header.bytes), this.fork, onRefusal)
+      ? streamSink((chunks) => receive(header.message, chunks, header.bytes), onRefusal)
       : memorySink(this.receiver, header.bytes);
     if (sink === null) return null;
     const hash = createHash("sha256");
@@ -221,7 +213,7 @@ interface SnapshotSink {
   /** Returns false if it is full. Then it calls `onRoom` when it takes more. */
   readonly write: (body: Uint8Array, at: number, onRoom: () => void) => boolean;
   /** All bytes have come, and match their checksum. Completes when the snapshot is stored. */
-  readonly end: (message: InstallSnapshotRequest) => Effect.Effect<void, TransportError>;
+  readonly end: (message: InstallSnapshotRequest) => Promise<void>;
   readonly discard: () => void;
 }
 
@@ -242,24 +234,20 @@ function memorySink(receiver: Receiver, bytes: number): SnapshotSink | null {
 
 /** `onRefusal` is called if `receive` fails before it has got all bytes. */
 function streamSink(
-  receive: (chunks: AsyncIterable<Uint8Array>) => Effect.Effect<void, TransportError>,
-  fork: (effect: Effect.Effect<void>) => void,
+  receive: (chunks: AsyncIterable<Uint8Array>) => Promise<void>,
   onRefusal: (reason: string) => void,
 ): SnapshotSink {
   const queue = new ChunkQueue(BUFFERED);
-  const stored = Deferred.makeUnsafe<void, TransportError>();
   let isOpen = true;
+  const stored = receive(queue.read());
   // In a later turn, when the transfer has its connection.
-  const received = Effect.tapError(receive(queue.read()), ({ message }) =>
-    Effect.sync(() => setImmediate(() => isOpen && onRefusal(message))),
-  );
-  fork(Effect.asVoid(Deferred.into(received, stored)));
+  stored.catch((error) => setImmediate(() => isOpen && onRefusal(messageOf(error))));
   return {
     write: (body, _, onRoom) => queue.write(Buffer.from(body), onRoom),
     end: () => {
       isOpen = false;
       queue.end();
-      return Deferred.await(stored);
+      return stored;
     },
     discard: () => {
       isOpen = false;

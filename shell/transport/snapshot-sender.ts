@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect";
 import * as Result from "effect/Result";
 import type { InstallSnapshotRequest } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { TransportError } from "../interfaces/services.ts";
+import { TransportError } from "../interfaces/errors.ts";
 import type { SnapshotSource } from "../interfaces/snapshot-source.ts";
 import { decoderOf, encode } from "./codec.ts";
 import { dial, MAX_HANDSHAKE_BYTES, refusalReason } from "./dial.ts";

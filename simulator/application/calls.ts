@@ -1,6 +1,6 @@
 /** Calls from one simulated process to another: to a server's handlers, or to another system. */
 
-import { OutcomeUnknown, Stopped } from "../../shell/interfaces/server.ts";
+import { OutcomeUnknown, Stopped } from "../../shell/interfaces/errors.ts";
 import { copyOfResponse } from "../../shell/outcomes/response-copy.ts";
 import { isMistake } from "../mistakes.ts";
 import { breakable, isFailure, type Outcome } from "./answers.ts";

@@ -6,7 +6,7 @@
 import { inspect } from "node:util";
 import type { CallOptions, EmbeddedServer } from "../../shell/embed/promise-server.ts";
 import type { LeaderWork } from "../../shell/embed/while-leader.ts";
-import { OutcomeUnknown } from "../../shell/interfaces/server.ts";
+import { OutcomeUnknown } from "../../shell/interfaces/errors.ts";
 import { shown } from "../format.ts";
 import { isMistake } from "../mistakes.ts";
 import { callText, type Outcome, outcomeText } from "./answers.ts";

@@ -3,8 +3,8 @@
 import { setMaxListeners } from "node:events";
 import type { ServerId } from "../../kernel/index.ts";
 import { LocalCluster } from "../../shell/embed/local-cluster.ts";
+import { OutcomeUnknown } from "../../shell/interfaces/errors.ts";
 import type { Logger } from "../../shell/interfaces/log.ts";
-import { OutcomeUnknown } from "../../shell/interfaces/server.ts";
 import { copyOfResponse } from "../../shell/outcomes/response-copy.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
 import { byValue } from "../../state-machine/snapshot-value.ts";

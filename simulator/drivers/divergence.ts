@@ -153,7 +153,7 @@ export class Divergence<S extends object, R> {
   #looksNow(): readonly Look[] {
     return this.#context.cluster.servers.flatMap(({ id, driver, runs, suspended }) => {
       if (driver === null || suspended) return [];
-      const refusal = driver.permissions.whyNot("reveal")?.message;
+      const refusal = driver.parts.permissions.whyNot("reveal")?.message;
       return { id, mark: this.#marks.of(driver.machineState), refusal, runs };
     });
   }

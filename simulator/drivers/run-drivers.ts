@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { configurationOf, type ServerId } from "../../kernel/index.ts";
-import type { Journal } from "../../shell/interfaces/services.ts";
+import type { Journal } from "../../shell/interfaces/handles.ts";
 import { tagOfMessage } from "../../shell/participation/codes.ts";
 import type { SessionResponse, Sessions } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";

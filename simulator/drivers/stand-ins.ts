@@ -3,7 +3,7 @@ import type { ServerId, Snapshot } from "../../kernel/index.ts";
 import type { DriverIo, DriverOptions, Input } from "../../shell/driver/driver-io.ts";
 import { AddressBook } from "../../shell/identity/address-book.ts";
 import { LocalAdmission } from "../../shell/identity/local-admission.ts";
-import { StorageError } from "../../shell/interfaces/services.ts";
+import { StorageError } from "../../shell/interfaces/errors.ts";
 import type { PeerRegistry } from "../../shell/interfaces/store.ts";
 
 interface Server<S, R> {

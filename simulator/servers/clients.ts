@@ -1,7 +1,7 @@
 /** Connects the clients of a plan to the servers, and keeps their history. */
 
-import * as Effect from "effect/Effect";
 import type { RequestError } from "../../shell/index.ts";
+import type { Result } from "../../shell/interfaces/task.ts";
 import type { SessionResponse } from "../../state-machine/index.ts";
 import { byValue } from "../../state-machine/snapshot-value.ts";
 import { Client, type ClientEnvironment, type Operation } from "../client.ts";
@@ -10,9 +10,10 @@ import type { Settled } from "../world/guest.ts";
 import { propose, read } from "./calls.ts";
 import type { Site } from "./site.ts";
 
-function effectOf<A, B>(outcome: Settled<A>, map: (it: A) => B): Effect.Effect<B, RequestError> {
-  if ("error" in outcome) return Effect.fail(outcome.error as RequestError);
-  return Effect.succeed(map(outcome.value));
+function resultOf<A, B>(outcome: Settled<A>, map: (it: A) => B): Result<B> {
+  return "error" in outcome
+    ? { error: outcome.error as RequestError }
+    : { value: map(outcome.value) };
 }
 
 export class Clients {
@@ -58,11 +59,11 @@ export class Clients {
         const run = site.named(id)?.run;
         if (!run?.server) return false;
         if (request.kind === "read") {
-          read(run, (it) => request.answer(effectOf(it, ({ view }) => view.state)));
+          read(run, (it) => request.answer(resultOf(it, ({ view }) => view.state)));
         } else if (request.kind === "propose") {
           const inSession = site.usesSession();
           propose(run, { kind: "user", text: request.command, inSession }, (it) =>
-            request.answer(effectOf(it, ({ inner }) => inner as SessionResponse<string>)),
+            request.answer(resultOf(it, ({ inner }) => inner as SessionResponse<string>)),
           );
         }
         return true;

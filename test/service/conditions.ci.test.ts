@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { makePromiseClient } from "../../service/client/index.ts";
 import type { Service } from "../../service/service.ts";
-import type { AnswerPeer } from "../../shell/interfaces/link.ts";
+import type { ScriptedAnswer } from "../shell/scripts.ts";
 import { committing, host } from "./api/host.ts";
 import { cleanUp, cluster, inOrder, onCleanUp } from "./in-process.ts";
 
@@ -128,8 +128,8 @@ it("an answer with the status 405 lists the methods", async () => {
 });
 
 it("a leader refuses a condition that a follower has let through", async () => {
-  const served: AnswerPeer[] = [];
-  const peers = { ask: () => Effect.never, serve: (it: AnswerPeer) => void served.push(it) };
+  const served: ScriptedAnswer[] = [];
+  const peers = { ask: () => Effect.never, serve: (it: ScriptedAnswer) => void served.push(it) };
   onCleanUp((await host(committing().server, { peers })).close);
   const put = { name: "keys.put", params: { key: "a" }, body: { value: "1" } };
   const forward = (query: string) =>

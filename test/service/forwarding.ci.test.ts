@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { makePromiseClient } from "../../service/client/index.ts";
 import type { Service } from "../../service/service.ts";
-import type { AnswerPeer } from "../../shell/interfaces/link.ts";
+import type { ScriptedAnswer } from "../shell/scripts.ts";
 import { committing, type Hosted, host, stub } from "./api/host.ts";
 import { cleanUp, cluster, freeAddress, inOrder, onCleanUp, tokens } from "./in-process.ts";
 
@@ -126,7 +126,7 @@ async function follower(
   id: string,
   leaderId: string,
   ask: (request: unknown) => Effect.Effect<unknown>,
-  serve: (answer: AnswerPeer) => void = () => {},
+  serve: (answer: ScriptedAnswer) => void = () => {},
 ): Promise<Hosted> {
   const configuration = { voters: ["n1", "n2"], outgoingVoters: [], learners: [] };
   const status = Effect.map(stub({}).status, (it) => ({ ...it, id, leaderId, configuration }));
@@ -137,7 +137,7 @@ async function follower(
 }
 
 test("a request is forwarded once, even if two servers take each other for the leader", async () => {
-  const answers = new Map<string, AnswerPeer>();
+  const answers = new Map<string, ScriptedAnswer>();
   let asked = 0;
   const between = (from: string, to: string) =>
     follower(
@@ -145,7 +145,7 @@ test("a request is forwarded once, even if two servers take each other for the l
       to,
       (request) => {
         asked++;
-        return (answers.get(to) as AnswerPeer)(from, request);
+        return (answers.get(to) as ScriptedAnswer)(from, request);
       },
       (answer) => void answers.set(from, answer),
     );
@@ -184,16 +184,16 @@ test("a write at a frozen leader is answered once the follower knows the next on
 });
 
 test("a leader does for other servers what members may ask, and nothing else", async () => {
-  const served: AnswerPeer[] = [];
+  const served: ScriptedAnswer[] = [];
   const { server } = committing();
-  const peers = { ask: () => Effect.never, serve: (it: AnswerPeer) => void served.push(it) };
+  const peers = { ask: () => Effect.never, serve: (it: ScriptedAnswer) => void served.push(it) };
   const hosted = await host(server, { peers });
   onCleanUp(hosted.close);
   const asked = {
     ...{ name: "keys.put", params: { key: "a" }, query: "", body: { value: "1" } },
     ...{ patience: 1000, timeout: 60_000 },
   };
-  const [answer] = served as [AnswerPeer];
+  const [answer] = served as [ScriptedAnswer];
   const from = (peer: string, request: unknown) => Effect.runPromise(answer(peer, request));
   expect(await from("n2", asked)).toEqual({ value: { revision: 1, previous: 0 } });
   expect(await from("n2", { ...asked, name: "keys.list", body: {} })).toMatchObject({

@@ -1,9 +1,9 @@
 /** Servers that join a cluster with an incomplete list of its members. */
 import * as Effect from "effect/Effect";
-import { afterEach, expect, it } from "vitest";
-import type { ApiContext } from "../../service/api/handler.ts";
+import { afterEach, expect, it, vi } from "vitest";
 import { Unknown } from "../../service/client/index.ts";
 import type { Service } from "../../service/service.ts";
+import { RequestBatcher } from "../../shell/driver/request-batcher.ts";
 import { cleanUp, clientOf, freeAddress, newFolder, run, runStoppable } from "./in-process.ts";
 
 afterEach(cleanUp);
@@ -60,11 +60,11 @@ it("a leader that joined by a snapshot knows who was removed, and forgets where 
   const later = clientOf([second], 50_000);
   // It leads now.
   await later.put("a", "1");
+  // Only the driver sees ids.
+  const take = vi.spyOn(RequestBatcher.prototype, "take");
   await later.members.add({ id: "n2", ...n2 });
-  const { configuration } = await Effect.runPromise(
-    (second.server as ApiContext["server"]).inner.route,
-  );
-  expect(configuration.learners).toEqual(["n2~directory:2"]);
+  expect(take).toHaveBeenCalledWith(expect.objectContaining({ learners: ["n2~directory:2"] }));
+  take.mockRestore();
   await later.members.remove("n2");
   for (;;) {
     const { voters, addresses } = await later.members.list();

@@ -1,6 +1,7 @@
 /** A backup that nobody takes must not keep the values alive that later writes replace. */
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it, vi } from "vitest";
+import { SnapshotMaker } from "../../shell/driver/snapshot-maker.ts";
 import { cleanUp, clientOf, freeAddress, run } from "./in-process.ts";
 
 afterEach(cleanUp);
@@ -20,11 +21,13 @@ it("writes make a backup read its state to the end, and it still has the old val
     }
   };
   // Its parts are kept from the API, as if the client took none.
-  const { inner } = Object(service.server);
-  const { pace } = inner;
+  const { pace } = SnapshotMaker.prototype;
   let parts: Iterable<string> = [];
-  vi.spyOn(inner, "pace").mockImplementation((given) => {
-    parts = pace(given);
+  vi.spyOn(SnapshotMaker.prototype, "pace").mockImplementationOnce(function (
+    this: SnapshotMaker<unknown, unknown>,
+    given,
+  ) {
+    parts = pace.call(this, given);
     return [];
   });
   await client.backup();

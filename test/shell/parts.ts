@@ -2,9 +2,10 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { LocalNetwork } from "../../shell/embed/local-network.ts";
+import type { StorageError, TransportError } from "../../shell/interfaces/errors.ts";
+import type { StartableLink } from "../../shell/interfaces/handles.ts";
 import { Handle, type Start, Storage, Transport } from "../../shell/interfaces/handles.ts";
-import type { Link, Receiver } from "../../shell/interfaces/link.ts";
-import type { StorageError, TransportError } from "../../shell/interfaces/services.ts";
+import type { Receiver } from "../../shell/interfaces/link.ts";
 import type { Store } from "../../shell/interfaces/store.ts";
 
 /** Lets a store be made, and keeps quiet if it exists. */
@@ -43,7 +44,7 @@ export function withStore(
 /** The same transport, with the members that `change` gives for its link. */
 export function withLink(
   transport: Layer.Layer<Transport, TransportError>,
-  change: (real: Link) => Partial<Link>,
+  change: (real: StartableLink) => Partial<StartableLink>,
 ): Layer.Layer<Transport, TransportError> {
   const changed = Transport.useSync((handle) => {
     const source = Handle.sourceOf(handle)!;
@@ -64,7 +65,7 @@ export function asLocal(
 }
 
 /** A transport whose server sends nothing, and the receiver to which a test gives the messages. */
-export function scriptedTransport(id: string, members: Partial<Link> = {}) {
+export function scriptedTransport(id: string, members: Partial<StartableLink> = {}) {
   const { promise: receiver, resolve } = Promise.withResolvers<Receiver>();
   const start = (given: Receiver) => Effect.sync(() => resolve(given));
   const transport = withLink(new LocalNetwork().transport(id), () => ({ start, ...members }));

@@ -1,7 +1,7 @@
 /** Generates `docs/server-options.md` from the server's types and their doc comments. */
 import { kernelConfig } from "../../kernel/index.ts";
 import { defaultTiming } from "../../shell/interfaces/timers.ts";
-import { kernelDefaults, snapshotDefaults } from "../../shell/runtime/make-server.ts";
+import { kernelDefaults, snapshotDefaults } from "../../shell/runtime/server-options.ts";
 import { defaultLimits } from "../../shell/transport/options.ts";
 import { read } from "./all-pages.ts";
 
@@ -11,8 +11,11 @@ const SOURCES = [
   "shell/driver/snapshot-policy.ts",
   "shell/embed/options.ts",
   "shell/embed/promise-server.ts",
-  "shell/interfaces/server.ts",
-  "shell/runtime/make-server.ts",
+  "shell/interfaces/errors.ts",
+  "shell/interfaces/events.ts",
+  "shell/interfaces/membership.ts",
+  "shell/interfaces/status.ts",
+  "shell/runtime/server-options.ts",
   "shell/sqlite-machine/sqlite-machine.ts",
   "shell/transport/options.ts",
   "state-machine/heap-room.ts",
@@ -91,7 +94,7 @@ function fields(members: readonly Member[]): string {
 /** `EmbeddedServer` declares some members of `PromiseServer` again, with more forms. */
 function methods(): readonly Member[] {
   const own = membersOf("EmbeddedServer");
-  const all = joined(["PromiseServer", "EmbeddedServer", "Membership"]);
+  const all = joined(["PromiseServer", "EmbeddedServer", "MemberCalls"]);
   return all.map((member) => own.find(({ name }) => name === member.name) ?? member);
 }
 

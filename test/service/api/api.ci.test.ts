@@ -2,6 +2,7 @@
 import { once as happens } from "node:events";
 import { connect } from "node:net";
 import * as Effect from "effect/Effect";
+import * as Layer from "effect/Layer";
 import * as Schema from "effect/Schema";
 import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -11,10 +12,10 @@ import { type Operation, operations, ProblemDetails } from "../../../service/api
 import { PROBLEMS } from "../../../service/api/problem.ts";
 import { addressCommand, clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
-import { internals } from "../../../shell/embed/promise-server.ts";
-import { LocalNetwork, memoryStorage, startServer } from "../../../shell/index.ts";
-import type { Internals } from "../../../shell/interfaces/internals.ts";
-import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../../../shell/interfaces/server.ts";
+import { LocalNetwork, memoryStorage } from "../../../shell/index.ts";
+import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../../../shell/interfaces/errors.ts";
+import { Storage } from "../../../shell/interfaces/handles.ts";
+import { makeEmbeddedServer } from "../../../shell/runtime/make-server.ts";
 import { readExposition } from "./exposition.ts";
 import { type Hosted, type HostOptions, host, hostOwn, stub } from "./host.ts";
 
@@ -521,14 +522,16 @@ describe("failures", () => {
     const configuration = { outgoingVoters: [], ...members };
     const status = Effect.map(stub({}).status, (it) => ({ ...it, leaderId: "n2", configuration }));
     const read = stub({}).stale;
-    await using real = await startServer({
+    const started = makeEmbeddedServer({
       id: "n1",
       stateMachine: keyValueMachine(),
       peers: new Map(),
-      storage: memoryStorage(configuration),
-      transport: new LocalNetwork().transport("n1"),
     });
-    const { whyNot } = internals.get(real.read) as Internals;
+    const storage = Layer.succeed(Storage, memoryStorage(configuration));
+    const parts = Layer.merge(storage, new LocalNetwork().transport("n1"));
+    const notReady = Effect.map(started, (real) => real.whyNot("ready"));
+    const why = await Effect.runPromise(Effect.provide(Effect.scoped(notReady), parts));
+    const whyNot = (activity: string) => (activity === "ready" ? why : null);
     const { body } = await once({ status, read, whyNot }, {}, ["GET /ready", "/ready"]);
     if (detail === null) expect(body).toEqual({ done: true });
     else expect(body).toMatchObject({ code: "not-ready", detail: expect.stringContaining(detail) });

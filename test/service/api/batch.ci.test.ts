@@ -3,8 +3,8 @@ import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import { afterEach, expect, it } from "vitest";
 import { operations } from "../../../service/api/operations.ts";
-import type { AnswerPeer } from "../../../shell/interfaces/link.ts";
-import { NotLeader, OutcomeUnknown } from "../../../shell/interfaces/server.ts";
+import { NotLeader, OutcomeUnknown } from "../../../shell/interfaces/errors.ts";
+import type { ScriptedAnswer } from "../../shell/scripts.ts";
 import { committing, type Hosted, host, hostOwn, stub } from "./host.ts";
 
 const running: Hosted[] = [];
@@ -105,13 +105,13 @@ it("a command of unknown outcome is told from one that was refused", async () =>
 });
 
 it("a follower forwards a batch once, and the leader's limit counts its commands", async () => {
-  let [answer, asked]: [AnswerPeer | null, number] = [null, 0];
+  let [answer, asked]: [ScriptedAnswer | null, number] = [null, 0];
   const ask = (_: string, request: unknown) => {
     asked++;
-    return (answer as AnswerPeer)("n2", JSON.parse(JSON.stringify(request)));
+    return (answer as ScriptedAnswer)("n2", JSON.parse(JSON.stringify(request)));
   };
-  const peers = (serve: (it: AnswerPeer) => void) => ({ ask, serve });
-  const serve = (it: AnswerPeer): void => {
+  const peers = (serve: (it: ScriptedAnswer) => void) => ({ ask, serve });
+  const serve = (it: ScriptedAnswer): void => {
     answer = it;
   };
   await started(host(committing().server, { peers: peers(serve), limits: { maxConcurrent: 2 } }));

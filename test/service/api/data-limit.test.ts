@@ -1,11 +1,12 @@
 /** Which writes the limit on the data admits, while others are under way. */
-import * as Effect from "effect/Effect";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { DataLimit } from "../../../service/api/data-limit.ts";
 import { serviceMachine } from "../../../service/machine.ts";
 import { bareCommand } from "../../../service/machines/cluster.ts";
 import type { KeyValueCommand } from "../../../service/machines/key-value-command.ts";
+import type { Answer } from "../../../shell/interfaces/task.ts";
+import { DONE } from "../../../shell/interfaces/task.ts";
 
 const machine = serviceMachine();
 
@@ -15,16 +16,15 @@ function leaderWith(maxBytes: number) {
   const log: { command: KeyValueCommand; apply: () => void }[] = [];
   let state = machine.initial;
   const server = {
-    stale: Effect.sync(() => state),
-    inner: { route: Effect.succeed({ role: "leader" }) },
-    propose: (text: string) =>
-      Effect.callback((resume) => {
-        const apply = () => {
-          state = machine.apply(state, text, 1).state;
-          resume(Effect.void);
-        };
-        log.push({ command: JSON.parse(text.slice("bare ".length)), apply });
-      }),
+    stale: () => state,
+    route: () => ({ role: "leader" }),
+    propose: (text: string) => (answer: Answer<void>) => {
+      const apply = () => {
+        state = machine.apply(state, text, 1).state;
+        answer(DONE);
+      };
+      log.push({ command: JSON.parse(text.slice("bare ".length)), apply });
+    },
   };
   const accepts = (command: KeyValueCommand) => {
     const before = log.length;

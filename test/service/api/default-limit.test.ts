@@ -1,10 +1,9 @@
 /** Without `maxDataBytes`, the limit on the data follows from the heap and the largest snapshot. */
-import * as Effect from "effect/Effect";
 import { expect, it, vi } from "vitest";
 import { DataLimit } from "../../../service/api/data-limit.ts";
 import { serviceMachine } from "../../../service/machine.ts";
 import { roomForLog } from "../../../shell/metrics/heap-rule.ts";
-import { snapshotDefaults } from "../../../shell/runtime/make-server.ts";
+import { snapshotDefaults } from "../../../shell/runtime/server-options.ts";
 
 const MIB = 2 ** 20;
 const { initial } = serviceMachine();
@@ -31,14 +30,11 @@ it.each(SIZES)("with 30 times %i bytes of memory, no log is shortened for the he
 function refusalOf(heap: number, bytes: number, snapshotBytes: number): string | undefined {
   const items = Object.assign(initial.sessions.machine.items.clone(), { bytes, snapshotBytes });
   const state = { ...initial, sessions: { ...initial.sessions, machine: { revision: 1, items } } };
-  const inner = { route: Effect.succeed({ role: "leader" }) };
-  const server = { stale: Effect.succeed(state), inner, propose: () => Effect.never };
+  const server = { stale: () => state, route: () => ({ role: "leader" }), propose: () => () => {} };
   const answer = vi.fn();
   const command = { op: "put", key: "a", value: "b" } as const;
   limitIn(heap).submit(server as never, { command, text: "" }, answer);
-  return answer.mock.calls
-    .map(([it]) => Effect.runSync(Effect.flip<never, Error, never>(it)))
-    .map((it) => Object(it).detail)[0];
+  return answer.mock.calls[0]?.[0].error.detail;
 }
 
 it("a refusal says whether the heap or the snapshot is the limit", () => {

@@ -1,8 +1,12 @@
 /** What a follower answers while leadership changes hands. */
 import * as Effect from "effect/Effect";
 import { expect, it, onTestFinished } from "vitest";
-import { NotLeader, OutcomeUnknown, Refused } from "../../../shell/interfaces/server.ts";
-import { TransportError } from "../../../shell/interfaces/services.ts";
+import {
+  NotLeader,
+  OutcomeUnknown,
+  Refused,
+  TransportError,
+} from "../../../shell/interfaces/errors.ts";
 import { committing, host, stub } from "./host.ts";
 
 type Answer = Effect.Effect<unknown, TransportError | OutcomeUnknown>;

@@ -7,36 +7,100 @@ import * as Scope from "effect/Scope";
 import * as Stream from "effect/Stream";
 import type { Configuration } from "../../../kernel/index.ts";
 import { DataLimit } from "../../../service/api/data-limit.ts";
-import type { ApiContext } from "../../../service/api/handler.ts";
+import type { ApiServer, KeyValueServer } from "../../../service/api/handler.ts";
 import { type ApiOptions, type ServedApi, serveApi } from "../../../service/api/server.ts";
 import { clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
+import type { Membership } from "../../../shell/embed/effect-server.ts";
+import { withEffects } from "../../../shell/embed/effect-server.ts";
 import { LocalNetwork } from "../../../shell/embed/local-network.ts";
+import { News, systemClock } from "../../../shell/interfaces/clock.ts";
+import type { RequestError } from "../../../shell/interfaces/errors.ts";
 import { Storage } from "../../../shell/interfaces/handles.ts";
-import type { Internals } from "../../../shell/interfaces/internals.ts";
-import type { RequestError } from "../../../shell/interfaces/server.ts";
+import type { AnswerPeer } from "../../../shell/interfaces/link.ts";
+import type { Route } from "../../../shell/interfaces/status.ts";
+import { Durations } from "../../../shell/metrics/exposition.ts";
+import { metricsOf } from "../../../shell/metrics/server-metrics.ts";
+import type { BackupSource } from "../../../shell/runtime/backup-source.ts";
 import { makeEmbeddedServer } from "../../../shell/runtime/make-server.ts";
 import { memoryStorage } from "../../../shell/storage/memory.ts";
+import {
+  askOf,
+  type ScriptedAnswer,
+  type ScriptedAsk,
+  scriptedAnswer,
+  taskOf,
+} from "../../shell/scripts.ts";
 
-type ApiServer = ApiContext["server"];
+/** A server whose answers a test writes in Effect. */
+export interface Scripted extends KeyValueServer, Membership, Pick<ApiServer, "whyNot"> {
+  /** By default its status. */
+  readonly route?: Effect.Effect<Route>;
+  /** A test that changes the route while a request waits must tell it. */
+  readonly routeNews: News;
+}
 
 export interface Hosted {
-  readonly server: ApiServer;
+  readonly server: KeyValueServer & Membership;
   readonly api: ServedApi;
   readonly close: () => Promise<void>;
 }
 
-export type HostOptions = Partial<Omit<ApiOptions, "server">>;
+export interface HostOptions extends Partial<Omit<ApiOptions, "server" | "peers">> {
+  readonly peers?: { readonly ask: ScriptedAsk; readonly serve: (answer: ScriptedAnswer) => void };
+}
+
+export function plainOf(it: Scripted): ApiServer {
+  const [status, counters] = [() => Effect.runSync(it.status), () => Effect.runSync(it.counters)];
+  const unused = (): never => {
+    throw new Error("the API does not call this");
+  };
+  const same = (parts: Iterable<string>) => parts;
+  return {
+    id: it.id,
+    clock: systemClock,
+    route: () => Effect.runSync(it.route ?? it.status),
+    routeNews: it.routeNews,
+    propose: (command) => taskOf(Effect.suspend(() => it.propose(command))),
+    read: taskOf(it.read),
+    stale: () => Effect.runSync(it.stale),
+    transfer: (to) => taskOf(it.transfer(to)),
+    takeSnapshot: taskOf(it.takeSnapshot),
+    addMember: (...given) => taskOf(it.addMember(...given)),
+    promoteMember: (...given) => taskOf(it.promoteMember(...given)),
+    removeMember: (...given) => taskOf(it.removeMember(...given)),
+    replaceMember: (...given) => taskOf(it.replaceMember(...given)),
+    moveMember: (...given) => taskOf(it.moveMember(...given)),
+    status,
+    counters,
+    metrics: () => metricsOf(status(), counters(), {}, new Durations(), {}),
+    failed: Effect.runPromise(it.failed),
+    whyNot: it.whyNot,
+    backupSource: { pace: same } as BackupSource,
+    ...{ proposeInSession: unused, subscribe: unused, changeMembers: unused, setPeers: unused },
+    ...{ wrongState: () => null, onDemoted: unused, stepDown: unused, expectCrash: unused },
+  };
+}
 
 /** Serves the API of `server` on a free port. */
-export async function host(server: ApiServer, options: HostOptions = {}): Promise<Hosted> {
+export async function host(
+  server: Hosted["server"] & Partial<Scripted>,
+  options: HostOptions = {},
+): Promise<Hosted> {
+  return { ...(await served(plainOf(stub(server)), options)), server };
+}
+
+async function served(server: ApiServer, { peers, ...options }: HostOptions): Promise<Hosted> {
   const scope = await Effect.runPromise(Scope.make());
   const listen = { host: "127.0.0.1", port: 0 };
   const dataLimit = new DataLimit(200_000_000, () => {});
+  const serve = (answer: AnswerPeer) => peers?.serve(scriptedAnswer(answer));
+  const link = peers && { peers: { ask: askOf(peers.ask), serve } };
   const api = await Effect.runPromise(
-    serveApi({ server, listen, dataLimit, ...options }).pipe(Scope.provide(scope)),
+    serveApi({ server, listen, dataLimit, ...link, ...options }).pipe(Scope.provide(scope)),
   );
-  return { server, api, close: () => Effect.runPromise(Scope.close(scope, Exit.void)) };
+  const close = () => Effect.runPromise(Scope.close(scope, Exit.void));
+  return { server: withEffects(server), api, close };
 }
 
 /** Starts a server of its own, and serves its API. n1 leads alone, and any other waits to be added. */
@@ -58,7 +122,7 @@ export async function hostOwn(
     }).pipe(Scope.provide(scope), Effect.provide(Layer.merge(storage, network.transport(id)))),
   );
   if (id === "n1") await leads;
-  const hosted = await host(server, options);
+  const hosted = await served(server, options);
   const close = async () => {
     await hosted.close();
     await Effect.runPromise(Scope.close(scope, Exit.void));
@@ -67,18 +131,15 @@ export async function hostOwn(
 }
 
 /** A stub server, for outcomes that are rare on a real one. */
-export function stub({
-  whyNot = () => null,
-  ...parts
-}: Partial<ApiServer & Pick<Internals, "whyNot">>): ApiServer {
+export function stub(parts: Partial<Scripted>): Scripted {
   const machine = clusterMachine(keyValueMachine(), { maxSessions: 100 });
   const never = Effect.never as Effect.Effect<never, RequestError>;
-  const server: Omit<ApiServer, "inner"> = {
+  return {
     id: "n1",
     propose: () => never,
     read: never,
-    readWith: () => never,
-    staleWith: (part) => Effect.sync(() => part(machine.initial)),
+    whyNot: () => null,
+    routeNews: new News(),
     stale: Effect.succeed(machine.initial),
     subscribe: () => Stream.never,
     changeMembers: () => never,
@@ -107,24 +168,6 @@ export function stub({
     failed: Effect.never,
     ...parts,
   };
-  const inner: ApiServer["inner"] = {
-    route: server.status,
-    whyNot,
-    subscribe: () => ({ next: async () => null, close: () => {} }),
-    whileRead: () => never,
-    pace: (parts) => parts,
-    fields: () => undefined,
-    checksRoundTrip: false,
-    snapshotFailed() {},
-    drain: Effect.void,
-    dismissPeers: Effect.void,
-    settle: Effect.void,
-    wrongState: () => undefined,
-    mayHoldOnlyCopy: () => false,
-    expectCrash: () => {},
-    onDemoted: () => {},
-  };
-  return { ...server, inner };
 }
 
 /** A leader n1 of n1, n2 and n3 that commits whatever it is told. n3 is ahead of n2. */

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
 import { LocalNetwork } from "../../../shell/embed/local-network.ts";
-import { NotLeader } from "../../../shell/interfaces/server.ts";
+import { NotLeader } from "../../../shell/interfaces/errors.ts";
 import { withNames } from "../../../shell/participation/names.ts";
 import { until } from "../../tools/until.ts";
 import { committing, type Hosted, host, hostOwn } from "./host.ts";
@@ -93,7 +93,7 @@ it("an outgoing voter still counts as a voter", async () => {
   };
   const route = Effect.map(server.status, (it) => ({ ...it, configuration }));
   const status = Effect.map(route, (it) => ({ ...it, configuration: withNames(configuration) }));
-  const ask = asking(await host({ ...server, status, inner: { ...server.inner, route } }));
+  const ask = asking(await host({ ...server, status, route }));
   expect(await ask("GET", "/members")).toMatchObject({ returning: ["n2"] });
   expect(await ask("POST", "/members", n3)).toMatchObject({ code: "change-in-progress" });
   expect(await ask("POST", "/members/n3/replace", n2)).toEqual(done);

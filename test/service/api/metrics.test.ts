@@ -23,9 +23,8 @@ interface Sources {
 function scrape(sources: Sources = {}) {
   const { status = follower, counters = {}, writes, http = new HttpMetrics() } = sources;
   const { disk = null, expiry = null } = sources;
-  const server = { status: Effect.succeed(status), counters: Effect.succeed(counters) };
   const resources = { disk: () => disk, expiry: () => 1_900_000_000_000 };
-  const ofServer = Effect.runSync(metricsOf(server, undefined, writes, resources));
+  const ofServer = metricsOf(status, counters, {}, writes ?? new Durations(), resources);
   const data = { bytes: 0, maxBytes: 1000 };
   const text = serviceMetrics({ http, data, disk: () => disk, expiry: () => expiry }, ofServer);
   const families = readExposition(text);

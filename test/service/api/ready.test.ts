@@ -7,8 +7,7 @@ const SECOND = "n3~directory:2";
 /** What /ready says at a server that has caught up. */
 function ready(id: string, third: string, learners: string[]) {
   const configuration = { voters: ["n1", "n2", third], outgoingVoters: [], learners };
-  const inner = { whyNot: () => null, route: Effect.succeed({ id, configuration }) };
-  const server = { inner, status: Effect.succeed({ leaderId: "n1" }) };
+  const server = { whyNot: () => null, route: () => ({ id, configuration, leaderId: "n1" }) };
   const context = { server, stopped: () => null, upToDate: Effect.void };
   return Effect.runPromise(systemHandlers.ready(context as never, {} as never));
 }

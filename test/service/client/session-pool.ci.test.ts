@@ -2,7 +2,7 @@
 import { setImmediate } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
-import { makeSessionPool } from "../../../shell/interfaces/session-pool.ts";
+import { makeSessionPool } from "../../../service/client/session-pool.ts";
 
 /** A service that answers once in each round trip, and clients that always have more to write. */
 function service() {

@@ -1,7 +1,5 @@
 /** A simulated cluster of registers that tests schedule by hand, with its client history. */
 import { isDeepStrictEqual } from "node:util";
-import * as Effect from "effect/Effect";
-import * as Exit from "effect/Exit";
 import { configurationOf } from "../../../kernel/index.ts";
 import {
   checkLinearizability,
@@ -12,8 +10,9 @@ import {
 import { unknown } from "../../../linearizability/model.ts";
 import type { Input } from "../../../shell/driver/driver-io.ts";
 import type { ServerRequest } from "../../../shell/driver/requests.ts";
-import type { RequestError } from "../../../shell/interfaces/server.ts";
-import type { Journal } from "../../../shell/interfaces/services.ts";
+import type { RequestError } from "../../../shell/interfaces/errors.ts";
+import type { Journal } from "../../../shell/interfaces/handles.ts";
+import type { Result } from "../../../shell/interfaces/task.ts";
 import * as simulator from "../../../simulator/drivers/cluster.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 
@@ -117,17 +116,16 @@ export class Cluster extends simulator.Cluster<Register, number> {
     const at = this.history.length;
     const operation = { process: `c${at}`, input: input as RegisterInput, invoked: this.#clock++ };
     this.history.push({ ...operation, response: null });
-    const answer = (outcome: Effect.Effect<Register | number, RequestError>): void => {
+    const answer = (result: Result<Register | number>): void => {
       this.#count(server, -1);
-      const exit = Effect.runSyncExit(outcome);
-      const isDefinite = Exit.isSuccess(exit) || this.#countFailure(exit);
-      if (Exit.isFailure(exit)) {
+      if ("error" in result) {
+        const isDefinite = this.#countFailure(result.error);
         // What definitely did not happen is no part of the history; a read never matters then.
         if (isDefinite || what === "read") this.#forget.add(at);
         return;
       }
       this.outcomes.success++;
-      this.history[at] = { ...operation, response: { at: this.#clock++, output: exit.value } };
+      this.history[at] = { ...operation, response: { at: this.#clock++, output: result.value } };
     };
     const ask: ServerRequest<Register, number> =
       what === "write"
@@ -154,8 +152,8 @@ export class Cluster extends simulator.Cluster<Register, number> {
     return checkLinearizability(model, observed).verdict;
   }
 
-  #countFailure(exit: Exit.Failure<unknown, RequestError>): boolean {
-    const isUnknown = JSON.stringify(exit.cause).includes("OutcomeUnknown");
+  #countFailure(error: RequestError): boolean {
+    const isUnknown = error._tag === "OutcomeUnknown";
     this.outcomes[isUnknown ? "unknown" : "refused"]++;
     return !isUnknown;
   }

@@ -1,5 +1,4 @@
 /** A machine that changes its state in place: no read may see a command that is undone later. */
-import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import {
   initialDurable,
@@ -82,12 +81,12 @@ it("a read that has waited for the verdict on a failure does not see the next co
     asking({
       kind: "propose",
       command,
-      answer: (outcome) => failed.push(Effect.runSync(Effect.flip(outcome))._tag),
+      answer: (outcome) => failed.push(Object(outcome).error._tag),
     });
   give(proposal("bad"));
   // A command that comes in the turn of a failure is appended just after the verdict on it.
   give(allStored(), proposal("deep"));
-  give(asking({ kind: "read", answer: (outcome) => states.push(Effect.runSync(outcome)) }));
+  give(asking({ kind: "read", answer: (outcome) => states.push(Object(outcome).value) }));
   give(readsConfirmed());
   expect(states).toEqual([]);
   give(allStored());

@@ -1,7 +1,7 @@
 /** A slow write is put down to its true cause. */
 import { expect, it } from "vitest";
-import { DiskWatch } from "../../../shell/driver/health.ts";
-import { AwakeClock } from "../../../shell/driver/shared.ts";
+import { AwakeClock } from "../../../shell/driver/awake-clock.ts";
+import { DiskWatch } from "../../../shell/driver/disk-watch.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 
 const ticks = (count: number, ms = 80): number[] => Array.from({ length: count }, () => ms);

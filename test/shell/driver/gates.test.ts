@@ -74,7 +74,7 @@ it("a blank server does not campaign, and stops rather than persist", () => {
   });
   const blank = start("n1", durable, { admission: controller });
   blank.wait(3);
-  expect(blank.driver.permissions.whyNot("ready")).toMatchObject({
+  expect(blank.driver.parts.permissions.whyNot("ready")).toMatchObject({
     reason: "blank",
     code: "waiting-for-members",
   });

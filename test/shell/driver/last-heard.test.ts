@@ -1,6 +1,6 @@
 /** A peer counts as silent once it has missed two heartbeats. */
 import { expect, it } from "vitest";
-import { LastHeard } from "../../../shell/driver/shared.ts";
+import { LastHeard } from "../../../shell/driver/last-heard.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 
 it("only peers that have missed heartbeats are silent, one never heard since the start", () => {

@@ -1,5 +1,5 @@
 /** A membership change waits for answers that are newer than the request. */
-import * as Effect from "effect/Effect";
+import type * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import { Cluster } from "./cluster.ts";
 
@@ -23,8 +23,7 @@ function removal(dying: "nobody" | "the removed" | "the other") {
       kind: "propose-configuration",
       voters: [leader.id, other],
       learners: [],
-      answer: (outcome) =>
-        answers.push(Effect.runSync(Effect.catch(Effect.as(outcome, "done"), Effect.succeed))),
+      answer: (outcome) => answers.push("error" in outcome ? outcome.error : "done"),
     },
   });
   return { cluster, leader, other, answers };
@@ -63,7 +62,7 @@ it("a change that has waited does not undo one that was made meanwhile", () => {
   const answers: Record<string, unknown> = {};
   const change = (name: string, members: object) => {
     const answer = (outcome: Effect.Effect<void, unknown>) => {
-      answers[name] = Effect.runSync(Effect.catch(Effect.as(outcome, "done"), Effect.succeed));
+      answers[name] = "error" in outcome ? outcome.error : "done";
     };
     const request = { kind: "propose-configuration", learners: [], ...members, answer };
     cluster.input(leader, { kind: "request", request } as never);

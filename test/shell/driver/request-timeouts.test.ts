@@ -1,9 +1,9 @@
 /** Every request ends, and none that makes progress ends early. Real drivers, in virtual time. */
-import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { KernelConfig, Message } from "../../../kernel/index.ts";
 import type { ServerRequest } from "../../../shell/driver/requests.ts";
-import type { RequestError } from "../../../shell/interfaces/server.ts";
+import type { RequestError } from "../../../shell/interfaces/errors.ts";
+import type { Result } from "../../../shell/interfaces/task.ts";
 import type { InFlight } from "../../../simulator/drivers/cluster.ts";
 import { Cluster, type Register } from "./cluster.ts";
 
@@ -35,10 +35,10 @@ function elected(kernel: Partial<KernelConfig> = {}) {
   };
   const ask = (server: Server, request: Unanswered<Request>): (() => string) => {
     let outcome = "open";
-    const answer = (given: Effect.Effect<unknown, RequestError>): void => {
+    const answer = (given: Result<unknown>): void => {
       expect(outcome).toBe("open");
       const onFailure = (it: RequestError): string => ("reason" in it ? it.reason : it._tag);
-      outcome = Effect.runSync(Effect.match(given, { onSuccess: () => "done", onFailure }));
+      outcome = "error" in given ? onFailure(given.error) : "done";
     };
     cluster.input(server, { kind: "request", request: { ...request, answer } });
     return () => outcome;
@@ -171,8 +171,8 @@ it("a snapshot that the storage never finishes is unknown after ten minutes", ()
   const [server] = cluster.servers as [Server];
   cluster.stabilize(() => server.driver?.status.appliedIndex === 1);
   const answers: unknown[] = [];
-  const answer = (it: Effect.Effect<unknown, RequestError>): void =>
-    void answers.push([Math.round(cluster.now / 60_000), Effect.runSync(Effect.flip(it))._tag]);
+  const answer = (it: Result<unknown>): void =>
+    void answers.push([Math.round(cluster.now / 60_000), Object(it).error._tag]);
   cluster.input(server, { kind: "request", request: { kind: "take-snapshot", answer } });
   while (cluster.now < 610_000) cluster.pass(STEP_MS);
   expect(answers).toEqual([[10, "OutcomeUnknown"]]);

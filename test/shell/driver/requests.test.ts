@@ -1,11 +1,8 @@
 /** Requests that race with other events: one real driver, n1 of three, and scripted peers. */
-import * as Effect from "effect/Effect";
-import type * as Exit from "effect/Exit";
-import * as Result from "effect/Result";
 import { describe, expect, it } from "vitest";
 import type { Message, ServerId, Snapshot } from "../../../kernel/index.ts";
-import type { Answer, ServerRequest } from "../../../shell/driver/requests.ts";
-import type { RequestError } from "../../../shell/interfaces/server.ts";
+import type { ServerRequest } from "../../../shell/driver/requests.ts";
+import type { Answer, Result } from "../../../shell/interfaces/task.ts";
 import { Cluster, type Register, registerMachine } from "./cluster.ts";
 
 type Parts<K extends Message["kind"]> = Omit<
@@ -48,17 +45,16 @@ function lone() {
   };
   /** Asks n1; gives how that went, null while it has not. */
   const ask = <A>(make: (answer: Answer<A>) => ServerRequest<Register, number>) => {
-    let exit: Exit.Exit<A, RequestError> | null = null;
+    let result: Result<A> | null = null;
     const answer: Answer<A> = (outcome) => {
-      expect(exit).toBeNull();
-      exit = Effect.runSyncExit(outcome);
+      expect(result).toBeNull();
+      result = outcome;
     };
     cluster.input(n1, { kind: "request", request: make(answer) });
     return (): unknown => {
-      if (exit === null) return null;
-      const result = Effect.runSync(Effect.result(exit as Exit.Exit<A, RequestError>));
-      if (Result.isSuccess(result)) return result.success ?? "done";
-      const { _tag, message } = result.failure;
+      if (result === null) return null;
+      if ("value" in result) return result.value ?? "done";
+      const { _tag, message } = result.error;
       return `${_tag}: ${message}`;
     };
   };

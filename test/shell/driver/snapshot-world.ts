@@ -1,5 +1,4 @@
 /** The real `Snapshots` of a leader under steady writes, with a model of its disk and a follower. */
-import * as Effect from "effect/Effect";
 import {
   appendEntries,
   baseIndex,
@@ -19,7 +18,7 @@ import {
   type SnapshotPolicy,
 } from "../../../shell/driver/snapshot-policy.ts";
 import { Snapshots } from "../../../shell/driver/snapshots.ts";
-import { MachineFailed } from "../../../shell/interfaces/server.ts";
+import { MachineFailed } from "../../../shell/interfaces/errors.ts";
 
 export type Fault = "crash" | "failed-save" | "stray-snapshot" | "broken-transfer" | "request";
 
@@ -120,7 +119,7 @@ export class World {
       case "request": {
         const askedAt = this.now;
         this.#snapshots.request((outcome) => {
-          const isDone = Effect.runSync(Effect.isSuccess(outcome));
+          const isDone = "value" in outcome;
           if (isDone && baseIndex(this.#durableLog) < askedAt)
             throw new Error("a restart would forget the snapshot");
         });
@@ -140,9 +139,15 @@ export class World {
       delete: (index: number) => void this.files.delete(index),
       isGone: () => false,
     };
+    const state = () => this.#state();
     const host = {
       snapshotFiles: files,
-      state: () => this.#state(),
+      core: {
+        now: 0,
+        get state() {
+          return state();
+        },
+      },
       compact: (index: number) => {
         this.#log = compactTo(this.#log, index);
       },
@@ -155,10 +160,8 @@ export class World {
     const entries = entriesBetween(this.#log, base + 1, this.now);
     return new Snapshots(
       { policy, canSkipImage, save, decide: this.#decide, ...host },
-      {
-        durable: { ...blank, snapshot: snapshotAt(base), entries },
-        snapshotBytes: this.files.get(base) ?? 0,
-      },
+      { ...blank, snapshot: snapshotAt(base), entries },
+      this.files.get(base) ?? 0,
     );
   }
 

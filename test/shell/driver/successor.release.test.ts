@@ -1,6 +1,6 @@
 /** Whom a running leader chooses, by what its followers report. */
 import { expect, it } from "vitest";
-import { successorOf } from "../../../shell/embed/step-down.ts";
+import { successorOf } from "../../../shell/driver/successors.ts";
 import { until } from "../../tools/until.ts";
 import { sum } from "../embed/servers.ts";
 import { withLink } from "../parts.ts";

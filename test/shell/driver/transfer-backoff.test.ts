@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { TransferBackoff } from "../../../shell/driver/health.ts";
+import { TransferBackoff } from "../../../shell/driver/successors.ts";
 
 it("tries successors in turn, and doubles its pause up to 256 election timeouts", () => {
   const backoff = new TransferBackoff();

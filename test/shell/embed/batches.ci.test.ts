@@ -4,18 +4,15 @@ import { setImmediate } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import * as fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
-import type { AnswerPeer, PeerRequests } from "../../../shell/interfaces/link.ts";
-import { OutcomeUnknown, Refused } from "../../../shell/interfaces/server.ts";
-import { TransportError } from "../../../shell/interfaces/services.ts";
-import { responseAnswer } from "../../../shell/runtime/answer-format.ts";
+import { holdsWithin, systemClock } from "../../../shell/interfaces/clock.ts";
+import { OutcomeUnknown, Refused, TransportError } from "../../../shell/interfaces/errors.ts";
+import { CALL, QueueFull } from "../../../shell/interfaces/link.ts";
+import { encodedAnswer } from "../../../shell/runtime/answer-format.ts";
 import { CALLS } from "../../../shell/runtime/batch-format.ts";
 import { isExactAsJson } from "../../../shell/runtime/plain-response.ts";
-import { CALL } from "../../../shell/transport/request-handler.ts";
-import { QueueFull } from "../../../shell/transport/requests.ts";
 import { stub } from "../../service/api/host.ts";
+import type { Asked, ScriptedAnswer } from "../scripts.ts";
 import { commandsIn, forwarding } from "./forwarding-stub.ts";
-
-type Asked = ReturnType<PeerRequests["ask"]>;
 
 const maxMessageBytes = 50_000;
 const fits = (it: unknown) => Buffer.byteLength(JSON.stringify(it)) <= maxMessageBytes;
@@ -23,7 +20,7 @@ const fits = (it: unknown) => Buffer.byteLength(JSON.stringify(it)) <= maxMessag
 function pair(responseTo = (command: string): unknown => command, delayOf = (_: string) => 0) {
   const [taken, requests]: [string[], unknown[]] = [[], []];
   const hooks = { ask: (asked: Asked, _name: unknown): Asked => asked };
-  let answer: AnswerPeer;
+  let answer: ScriptedAnswer;
   const leader = stub({
     propose: (command) => {
       if (command === "bad")
@@ -33,7 +30,7 @@ function pair(responseTo = (command: string): unknown => command, delayOf = (_: 
       return delayOf(command) > 0 ? Effect.delay(response, delayOf(command)) : response;
     },
   });
-  const { inner } = forwarding(
+  const { taker } = forwarding(
     leader,
     { ask: () => Effect.never, serveCalls: (it) => (answer = it) },
     { maxMessageBytes },
@@ -48,7 +45,7 @@ function pair(responseTo = (command: string): unknown => command, delayOf = (_: 
   const call = (command: string, signal?: AbortSignal): Promise<unknown> =>
     Effect.runPromise(follower.propose(command), { signal }).catch((it) => it._tag ?? "aborted");
   const all = (...commands: string[]) => Promise.all(commands.map((it) => call(it)));
-  return { taken, requests, hooks, call, all, inner };
+  return { taken, requests, hooks, call, all, taker };
 }
 
 it("the calls of one turn share a request, and one that fails harms no other", async () => {
@@ -90,12 +87,12 @@ it("a large response that cannot be fetched is unknown, not refused", async () =
 });
 
 it("a fetch that finds its queue full is repeated, and a leader that stops waits for it", async () => {
-  const { all, hooks, inner } = pair((it) => "x".repeat(Number(it)));
+  const { all, hooks, taker } = pair((it) => "x".repeat(Number(it)));
   const order: string[] = [];
   let stopping: Promise<unknown> | undefined;
   hooks.ask = (asked, name) => {
     if (name !== CALLS.kept || order.push("fetch") > 1) return asked;
-    stopping = Effect.runPromise(inner.handedOut ?? Effect.void).then(() => order.push("stop"));
+    stopping = holdsWithin(systemClock, 60_000, taker.hasHandedOut).then(() => order.push("stop"));
     return Effect.fail(new QueueFull({ message: "full" }));
   };
   expect(await all("30000", "1")).toEqual(["x".repeat(30000), "x"]);
@@ -133,8 +130,8 @@ it("a request sees no caller's context", async () => {
 
 it.each([
   ["is lost", Effect.fail(new OutcomeUnknown({ message: "lost" }))],
-  ["lacks a reply", Effect.succeed({ [CALL]: responseAnswer(['"b"']) })],
-  ["has other values", Effect.succeed({ [CALL]: responseAnswer([null, "{"]) })],
+  ["lacks a reply", Effect.succeed({ [CALL]: encodedAnswer({ value: ['"b"'] }) })],
+  ["has other values", Effect.succeed({ [CALL]: encodedAnswer({ value: [null, "{"] }) })],
 ])("if the answer %s, each call is unknown, and none is sent again", async (_, answer) => {
   const { all, hooks, taken } = pair();
   hooks.ask = (asked) => Effect.andThen(asked, answer as Asked);

@@ -3,16 +3,21 @@ import { once } from "node:events";
 import * as Effect from "effect/Effect";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { RequestBatcher } from "../../../shell/driver/request-batcher.ts";
+import { effectOf } from "../../../shell/embed/effect-server.ts";
 import {
   type EmbeddedServer,
   LocalNetwork,
   memoryStorage,
   startServer,
 } from "../../../shell/index.ts";
+import type { RequestError } from "../../../shell/interfaces/errors.ts";
+import { DONE } from "../../../shell/interfaces/task.ts";
 import { Call } from "../../../shell/runtime/call.ts";
+import type { QueueHost } from "../../../shell/runtime/call-queue.ts";
 import { CallQueue, MAX_OPEN } from "../../../shell/runtime/call-queue.ts";
-import { stub } from "../../service/api/host.ts";
+import { plainOf, stub } from "../../service/api/host.ts";
 import { until } from "../../tools/until.ts";
+import { taskOf } from "../scripts.ts";
 import { owned, sum } from "./servers.ts";
 
 type Server = EmbeddedServer<number, number>;
@@ -143,19 +148,24 @@ it("a removed server says so after one attempt", async () => {
   expect(follower.counters()["rejected_not-leader"]).toBe(before + 2);
 });
 
+const server = plainOf(stub({}));
+
+const queueWith = (room: QueueHost["room"]) =>
+  new CallQueue({ ...server, room, electionTimeout: 100, problem: () => null });
+
 describe("behind calls that take the whole window", () => {
   function slowCalls(length: number, each: Effect.Effect<void>) {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
-    const queue = new CallQueue(
-      { queued: 0, isFull: false },
-      () => Effect.runSync(stub({}).status),
-      100,
-    );
+    const queue = queueWith({ queued: 0, isFull: false });
     const send = vi.fn(() => each);
-    const call = Effect.callback<void, unknown>((resume) => {
-      const made = new Call<void>("x".repeat(2e6), resume);
-      queue.enter("session", made, () => made.end(send()));
+    const call = effectOf<void, RequestError>((answer) => {
+      const made = new Call<void>(
+        server,
+        (it) => it.await(taskOf(send()), (end) => it.end(end)),
+        answer,
+      );
+      return void queue.enter("session", "x".repeat(2e6), made);
     });
     return { queue, send, calls: Array.from({ length }, () => outcomeOf(Effect.runPromise(call))) };
   }
@@ -168,11 +178,12 @@ describe("behind calls that take the whole window", () => {
   });
 
   it("a stop waits four seconds at most", async () => {
-    const drained = Effect.runFork(slowCalls(2, Effect.never).queue.drain);
+    const drained = vi.fn();
+    void slowCalls(2, Effect.never).queue.drain().then(drained);
     await vi.advanceTimersByTimeAsync(3900);
-    expect(drained.pollUnsafe()).toBeUndefined();
+    expect(drained).not.toHaveBeenCalled();
     await vi.advanceTimersByTimeAsync(200);
-    expect(drained.pollUnsafe()).toBeDefined();
+    expect(drained).toHaveBeenCalled();
   });
 });
 
@@ -180,15 +191,17 @@ it.each(["succeeds", "fails", "is cancelled"])(
   "a call that %s gives back all its room in the queue",
   async (ending) => {
     const room = { queued: 0, isFull: false };
-    const queue = new CallQueue(room, () => ({ leaderId: null }) as never, 400);
+    const queue = queueWith(room);
     // One such command fills the window, and two fill the queue.
     const command = "x".repeat(1e8);
     for (let count = 0; count < 4; count++) {
-      const [call, send] = [new Call(command, () => {}), vi.fn()];
-      queue.enter("session", call, send);
+      const send = vi.fn();
+      const call = new Call<void>(server, send, () => {});
+      queue.enter("session", command, call);
       expect(send).toHaveBeenCalled();
       if (ending === "is cancelled") call.cancel();
-      else call.end(ending === "fails" ? queue.stopping : Effect.void);
+      else if (ending === "fails") queue.refuse(call);
+      else call.end(DONE);
       await until(() => !call.isOpen);
       expect(room.queued).toBe(0);
     }

@@ -1,9 +1,7 @@
 /** Proposals at a follower, with the option `forwardProposals`. */
 
 import * as Effect from "effect/Effect";
-import * as Fiber from "effect/Fiber";
-import * as TestClock from "effect/testing/TestClock";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import {
   LocalCluster,
   MachineFailed,
@@ -14,11 +12,13 @@ import {
   startServer,
 } from "../../../shell/index.ts";
 import type { AnswerPeer } from "../../../shell/interfaces/link.ts";
+import { ended } from "../../../shell/interfaces/task.ts";
 import { askLeader, LeaderCalls } from "../../../shell/runtime/forwarding.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
-import { stub } from "../../service/api/host.ts";
+import { plainOf, stub } from "../../service/api/host.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
+import { askOf } from "../scripts.ts";
 import { owned, sum } from "./servers.ts";
 
 const RESPONSES: Readonly<Record<string, unknown>> = {
@@ -68,15 +68,18 @@ it("a follower gives the leader's responses and failures", async () => {
   expect(await follower.read()).toBe(3);
 });
 
-it.each([
-  ["the follower", true, false],
-  ["the leader", false, true],
-])("nothing happens if %s lacks the option", async (_, atLeader, atFollower) => {
-  const follower = await pair(atLeader, atFollower);
+it("nothing happens if the follower lacks the option", async () => {
+  const follower = await pair(true, false);
   const error = await follower.propose("1").catch((it: unknown) => it);
   expect(error).toBeInstanceOf(NotLeader);
   expect(error).toMatchObject({ leaderId: "n1" });
   expect(await follower.read()).toBe(0);
+});
+
+it("the leader needs no option", async () => {
+  const follower = await pair(false, true);
+  expect(await follower.propose("1")).toBe(1);
+  expect(await follower.read()).toBe(1);
 });
 
 it("servers of one process forward too, but not while they are cut off", async () => {
@@ -100,11 +103,13 @@ it("servers of one process forward too, but not while they are cut off", async (
 it("a leader answers the calls of members only", async () => {
   const handlers: AnswerPeer[] = [];
   const serveCalls = (it: AnswerPeer) => void handlers.push(it);
-  const calls = new LeaderCalls(stub({}).status, { ask: () => Effect.never, serveCalls });
+  const calls = new LeaderCalls(plainOf(stub({})), { ask: askOf(() => Effect.never), serveCalls });
   const taken: unknown[] = [];
-  calls.define("note", (it) => Effect.sync(() => taken.push(it)));
+  calls.define("note", (it) => ended({ value: taken.push(it) }));
   for (const peer of ["n9", "n1"])
-    await Effect.runPromise(handlers[0]!(peer, { "quorate.call": "note", argument: peer }));
+    await new Promise((done) =>
+      handlers[0]!(peer, { "quorate.call": "note", argument: peer }, done),
+    );
   expect(taken).toEqual(["n1"]);
 });
 
@@ -114,14 +119,62 @@ it.each([
   ["ends soon after another server leads", "n3", 600, true],
   ["waits while no leader is known", null, 4900, false],
   ["ends if no leader is known for long", null, 5100, true],
-])("a forwarded request %s", async (_, leaderId, ms, ends) => {
-  const status = Effect.map(stub({}).status, (it) => ({ ...it, leaderId }));
-  const frozen = { ask: () => Effect.never, serve: () => {} };
-  const program = Effect.gen(function* () {
-    const asked = yield* Effect.forkChild(Effect.flip(askLeader(status, frozen, "n2", {})));
-    yield* TestClock.adjust(ms);
-    return asked.pollUnsafe() === undefined ? null : yield* Fiber.join(asked);
-  });
-  const error = await Effect.runPromise(Effect.provide(program, TestClock.layer()));
-  expect(error).toEqual(ends ? expect.any(OutcomeUnknown) : null);
+])("a forwarded request %s", (_, leaderId, ms, ends) => {
+  const { answer, learn } = askingFrozenLeader();
+  learn(leaderId);
+  vi.advanceTimersByTime(ms);
+  expect(answer.mock.calls).toEqual(ends ? [[{ error: expect.any(OutcomeUnknown) }]] : []);
 });
+
+it("a forwarded request waits anew if its leader is back", () => {
+  const { answer, learn } = askingFrozenLeader();
+  for (const leaderId of [null, "n2", null]) {
+    learn(leaderId);
+    vi.advanceTimersByTime(4900);
+  }
+  expect(answer).not.toHaveBeenCalled();
+});
+
+it("a forwarded request ends although one leader follows the other", () => {
+  const { answer, learn } = askingFrozenLeader();
+  for (const leaderId of ["n3", null, "n4"]) {
+    learn(leaderId);
+    vi.advanceTimersByTime(200);
+  }
+  expect(answer).toHaveBeenCalledOnce();
+});
+
+it("a forwarded request does not count the time in which the event loop was blocked", () => {
+  const { answer, learn } = askingFrozenLeader();
+  learn("n3");
+  const now = performance.now.bind(performance);
+  vi.spyOn(performance, "now").mockImplementation(() => now() + 3000);
+  vi.advanceTimersByTime(900);
+  expect(answer).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(200);
+  expect(answer).toHaveBeenCalledOnce();
+});
+
+it("a forwarded request sets no timer while its leader stays, and leaves none behind", () => {
+  const { cancel, learn } = askingFrozenLeader();
+  expect(vi.getTimerCount()).toBe(0);
+  learn(null);
+  expect(vi.getTimerCount()).toBe(1);
+  cancel?.();
+  learn("n3");
+  expect(vi.getTimerCount()).toBe(0);
+});
+
+function askingFrozenLeader() {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const route = { ...Effect.runSync(stub({}).status), leaderId: "n2" as string | null };
+  const server = plainOf(stub({ status: Effect.succeed(route) }));
+  const answer = vi.fn();
+  const cancel = askLeader(server, { ask: () => () => undefined }, "n2", {})(answer);
+  const learn = (leaderId: string | null) => {
+    route.leaderId = leaderId;
+    server.routeNews.tell();
+  };
+  return { answer, cancel, learn };
+}

@@ -1,36 +1,36 @@
-import * as Effect from "effect/Effect";
-import { type InnerServer, submitOf } from "../../../shell/interfaces/internals.ts";
-import type { PeerRequests } from "../../../shell/interfaces/link.ts";
+import { effectOf } from "../../../shell/embed/effect-server.ts";
+import type { AnswerPeer } from "../../../shell/interfaces/link.ts";
 import { AttemptSender } from "../../../shell/runtime/attempt-sender.ts";
-import { type AttemptParts, AttemptTaker } from "../../../shell/runtime/attempt-taker.ts";
+import type { AttemptHost } from "../../../shell/runtime/attempt-taker.ts";
+import { AttemptTaker } from "../../../shell/runtime/attempt-taker.ts";
 import { CallQueue } from "../../../shell/runtime/call-queue.ts";
-import { forwardingProposals } from "../../../shell/runtime/forwarded-proposals.ts";
+import { forwardingProposer } from "../../../shell/runtime/forwarded-proposals.ts";
 import { LeaderCalls } from "../../../shell/runtime/forwarding.ts";
+import { plainOf, type Scripted } from "../../service/api/host.ts";
+import type { ScriptedAnswer, ScriptedAsk } from "../scripts.ts";
+import { askOf, scriptedAnswer } from "../scripts.ts";
 
 /** Gives a stub of a server the option `forwardProposals`. */
-export function forwarding<S, R>(
-  server: InnerServer<S, R>,
-  peers: Pick<PeerRequests, "ask" | "serveCalls">,
+export function forwarding(
+  scripted: Scripted,
+  peers: { readonly ask: ScriptedAsk; readonly serveCalls: (answer: ScriptedAnswer) => void },
   { handoverMs = 0, maxMessageBytes = Infinity } = {},
-): InnerServer<S, R> {
-  const parts: AttemptParts<R> = {
-    route: () => Effect.runSync(server.inner.route),
-    enqueue: ({ command, answer }) => submitOf(server.propose)(command, answer),
-    calls: new LeaderCalls(server.inner.route, peers),
-    run: Effect.runFork,
-    fork: Effect.runFork,
-    forwardProposals: true,
+) {
+  const server = plainOf(scripted);
+  const serveCalls = (answer: AnswerPeer) => peers.serveCalls(scriptedAnswer(answer));
+  const host: AttemptHost<unknown> = {
+    ...server,
+    enqueue: ({ command, answer }) => void server.propose(command)(answer),
+    leaderCalls: new LeaderCalls(server, { ask: askOf(peers.ask), serveCalls }),
+    after: server.clock.after,
     maxMessageBytes,
   };
-  const queue = new CallQueue({ queued: 0, isFull: false }, parts.route, 500);
-  const taker = new AttemptTaker(parts);
-  const sender = new AttemptSender(parts, taker);
-  const inner = { ...server.inner, handedOut: taker.handedOut };
-  return forwardingProposals(
-    { ...server, inner },
-    { ...parts, queue, sender, fits: () => true },
-    handoverMs,
-  );
+  const room = { queued: 0, isFull: false };
+  const queue = new CallQueue({ ...server, room, electionTimeout: 500, problem: () => null });
+  const taker = new AttemptTaker(host);
+  const sender = new AttemptSender(host, taker);
+  const propose = forwardingProposer({ ...host, queue, sender, canSend: () => true }, handoverMs);
+  return { taker, propose: (command: string) => effectOf(propose(command)) };
 }
 
 /** The commands in the request of a batch. */

@@ -43,11 +43,10 @@ describe("LocalNetwork", () => {
       admission: new LocalAdmission(id, peerRegistry, () => {}),
       timeouts: { own: 1000, least: 0 },
       receive: (arrival: unknown): boolean => arrived.push(arrival) > 0,
-      receiveSnapshot: (_: unknown, data: Uint8Array) =>
-        Effect.suspend(() => {
-          if (refusal !== null) return Effect.fail(refusal);
-          return Effect.sync(() => void snapshots.push(data));
-        }),
+      receiveSnapshot: async (_: unknown, data: Uint8Array) => {
+        if (refusal !== null) throw refusal;
+        snapshots.push(data);
+      },
     };
     await Effect.runPromise(Scope.provide(transport.start(receiver), scope));
     return {
@@ -109,8 +108,10 @@ describe("LocalNetwork", () => {
     const install = { ...message, kind: "install-snapshot-request" } as never;
     const bytes = Buffer.of(1, 2);
     const bring = (to: string) =>
-      Effect.runPromise(
-        n1.transport.sendSnapshot({ ...(install as Message), to } as never, sourceOfBytes(bytes)),
+      n1.transport.sendSnapshot(
+        { ...(install as Message), to } as never,
+        sourceOfBytes(bytes),
+        new AbortController().signal,
       );
     await bring("n2");
     expect(n2.snapshots).toEqual([bytes]);

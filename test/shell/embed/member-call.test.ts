@@ -1,6 +1,6 @@
 /** The decisions of a membership call, without a cluster or a clock. */
 import { expect, it } from "vitest";
-import { NotLeader, OutcomeUnknown, Refused } from "../../../shell/interfaces/server.ts";
+import { NotLeader, OutcomeUnknown, Refused } from "../../../shell/interfaces/errors.ts";
 import { type Attempt, callStateAt, decide, type Lag } from "../../../shell/runtime/member-call.ts";
 import type { Change } from "../../../shell/runtime/member-rules.ts";
 

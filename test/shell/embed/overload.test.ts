@@ -2,15 +2,15 @@
 import { setImmediate } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
-import * as TestClock from "effect/testing/TestClock";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { memoryStorage, startServer } from "../../../shell/index.ts";
-import type { PeerRequests } from "../../../shell/interfaces/link.ts";
-import { askLeader } from "../../../shell/runtime/forwarding.ts";
-import { QueueFull } from "../../../shell/transport/requests.ts";
+import { NotLeader } from "../../../shell/interfaces/errors.ts";
+import { QueueFull } from "../../../shell/interfaces/link.ts";
+import { RETRY_MS } from "../../../shell/runtime/call.ts";
 import { stub } from "../../service/api/host.ts";
 import { scriptedTransport } from "../parts.ts";
 import { cluster } from "../replica/cluster.ts";
+import type { ScriptedAsk } from "../scripts.ts";
 import { commandsIn, forwarding } from "./forwarding-stub.ts";
 import { owned, sum } from "./servers.ts";
 
@@ -63,7 +63,7 @@ it("requests and hints take none of the room for the messages of peers", async (
 
 const following = Effect.map(stub({}).status, (it) => ({ ...it, leaderId: "n2" }));
 
-function follower(ask: PeerRequests["ask"]) {
+function follower(ask: ScriptedAsk) {
   return forwarding(stub({ status: following }), { ask, serveCalls() {} });
 }
 
@@ -96,28 +96,22 @@ it("a full connection to the leader is an overload", async () => {
   });
 });
 
-it("forwarded requests share one poll, which outlives the first and ends with the last", async () => {
-  let polls = 0;
-  let leaderId = "n2";
-  const route = Effect.map(following, (it) => {
-    polls++;
-    return { ...it, leaderId };
-  });
-  const frozen = { ask: () => Effect.never };
-  const ask = Effect.forkChild(Effect.flip(askLeader(route, frozen, "n2", {})));
-  const program = Effect.gen(function* () {
-    const leaving = [yield* ask, yield* ask];
-    yield* TestClock.adjust(100);
-    yield* Fiber.interruptAll(leaving);
-    yield* TestClock.adjust(100);
-    expect(polls).toBe(4);
-    const first = yield* ask;
-    const others = [yield* ask, yield* ask];
-    yield* TestClock.adjust(100);
-    yield* Fiber.interrupt(first);
-    leaderId = "n3";
-    yield* TestClock.adjust(600);
-    for (const it of others) expect((yield* Fiber.join(it))._tag).toBe("OutcomeUnknown");
-  });
-  await Effect.runPromise(Effect.provide(program, TestClock.layer()));
+it("a proposal that waits for a leader looks at the route only when there is news", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const route = { ...Effect.runSync(following), leaderId: null as string | null, lastIndex: 1 };
+  const look = vi.fn(() => ({ ...route }));
+  const propose = () => Effect.fail(new NotLeader({ leaderId: null }));
+  const server = stub({ status: Effect.sync(look), propose });
+  const ask = vi.fn(() => Effect.never);
+  const forwarder = forwarding(server, { ask, serveCalls() {} }, { handoverMs: 1000 });
+  const cancel = Effect.runCallback(forwarder.propose("1"));
+  onTestFinished(() => cancel());
+  look.mockClear();
+  vi.advanceTimersByTime(RETRY_MS - 1);
+  expect(look).not.toHaveBeenCalled();
+  route.leaderId = "n2";
+  server.routeNews.tell();
+  await setImmediate();
+  expect(ask).toHaveBeenCalledOnce();
 });

@@ -5,13 +5,12 @@
 import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import { LocalNetwork, memoryStorage, OutcomeUnknown, startServer } from "../../../shell/index.ts";
-import type { PeerRequests } from "../../../shell/interfaces/link.ts";
 import { MAX_SESSIONS } from "../../../shell/outcomes/sessions.ts";
 import { until } from "../../tools/until.ts";
 import { withLink } from "../parts.ts";
+import type { Asked } from "../scripts.ts";
+import { changedRequest } from "../scripts.ts";
 import { owned } from "./servers.ts";
-
-type Asked = ReturnType<PeerRequests["ask"]>;
 
 const IDS = ["n1", "n2", "n3"];
 const lost = Effect.fail(new OutcomeUnknown({ message: "the answer was lost" }));
@@ -40,12 +39,12 @@ async function cluster() {
   const transport = (id: string) =>
     withLink(network.transport(id), (real) => ({
       send: (it) => (hears(it) ? real.send(it) : undefined),
-      sendSnapshot: (it, source) =>
-        Effect.andThen(
-          Effect.promise(() => until(() => hears(it))),
-          real.sendSnapshot(it, source),
-        ),
-      ask: (to, it) => (id === hooks.follower ? hooks.ask(real.ask(to, it)) : real.ask(to, it)),
+      sendSnapshot: async (it, ...rest) => {
+        await until(() => hears(it));
+        await real.sendSnapshot(it, ...rest);
+      },
+      ask: (to, it) =>
+        id === hooks.follower ? changedRequest(real.ask(to, it), hooks.ask) : real.ask(to, it),
     }));
   const start = async (id: string) =>
     owned(

@@ -18,15 +18,13 @@ import {
   sqliteMachine,
   startServer,
 } from "../../../shell/index.ts";
-import type { PeerRequests } from "../../../shell/interfaces/link.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { withLink } from "../parts.ts";
+import type { Asked } from "../scripts.ts";
+import { changedRequest } from "../scripts.ts";
 import { owned, sum } from "./servers.ts";
-
-type Ask = PeerRequests["ask"];
-type Asked = ReturnType<Ask>;
 
 const IDS = ["n1", "n2", "n3"];
 const lost = Effect.fail(new OutcomeUnknown({ message: "the answer was lost" }));
@@ -38,7 +36,9 @@ async function cluster<R>(machine: () => StateMachine<number, R>) {
   const voters = { voters: IDS, outgoingVoters: [], learners: [] };
   const storages = new Map(IDS.map((id) => [id, memoryStorage(voters)]));
   const transport = (id: string) =>
-    withLink(network.transport(id), (real) => ({ ask: (to, it) => hooks.ask(real.ask(to, it)) }));
+    withLink(network.transport(id), (real) => ({
+      ask: (to, it) => changedRequest(real.ask(to, it), hooks.ask),
+    }));
   const start = async (id: string): Promise<EmbeddedServer<number, R>> =>
     owned(
       await startServer({

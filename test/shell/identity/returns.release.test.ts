@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { Message } from "../../../kernel/index.ts";
-import { successorsOf } from "../../../shell/driver/health.ts";
+import { successorsOf } from "../../../shell/driver/successors.ts";
 import { inspectStorage, LocalCluster } from "../../../shell/index.ts";
 import { whyNotBack } from "../../../shell/participation/messages.ts";
 import { nextId } from "../../../shell/participation/names.ts";

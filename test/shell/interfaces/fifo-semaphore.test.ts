@@ -2,6 +2,7 @@
 import { setImmediate } from "node:timers/promises";
 import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
+import { withPermits } from "../../../service/api/permits.ts";
 import { FifoSemaphore } from "../../../shell/interfaces/fifo-semaphore.ts";
 
 function queue(max: number) {
@@ -9,7 +10,7 @@ function queue(max: number) {
   const begun: string[] = [];
   const hold = (name: string, amount: number) => {
     const begin = Effect.sync(() => begun.push(name));
-    return Effect.runCallback(permits.use(amount, Effect.andThen(begin, Effect.never)));
+    return Effect.runCallback(withPermits(permits, amount, Effect.andThen(begin, Effect.never)));
   };
   return { permits, begun, hold };
 }
@@ -45,7 +46,7 @@ it("a long queue of effects that fail at once needs no stack", async () => {
   const end = hold("first", 1);
   let ran = 0;
   const fails = Effect.suspend(() => Effect.fail(ran++));
-  for (let i = 0; i < 20_000; i++) Effect.runFork(permits.use(1, fails));
+  for (let i = 0; i < 20_000; i++) Effect.runFork(withPermits(permits, 1, fails));
   end();
   await setImmediate();
   expect([ran, permits.claimed]).toEqual([20_000, 0]);

@@ -1,7 +1,6 @@
 /** A machine may change its state in place, as those of hashicorp/raft and dragonboat do. */
 
 import { join } from "node:path";
-import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import { backupServer, MachineFailed } from "../../../shell/index.ts";
 import { ledgerCommand } from "../../../shell/outcomes/ledger.ts";
@@ -377,13 +376,13 @@ it("a machine's own fields take a snapshot when it is installed, and no late cop
   await all.n3.crash();
   await all.n1.propose("1");
   await all.n1.takeSnapshot();
-  const deliveries: Effect.Effect<void, unknown>[] = [];
+  const deliveries: (() => Promise<void>)[] = [];
   const transport = withLink(network.transport("n3"), (real) => ({
     start: (receiver) =>
       real.start({
         ...receiver,
         receiveSnapshot: (...it) => {
-          deliveries.push(receiver.receiveSnapshot(...it));
+          deliveries.push(() => receiver.receiveSnapshot(...it));
           return receiver.receiveSnapshot(...it);
         },
       }),
@@ -394,7 +393,7 @@ it("a machine's own fields take a snapshot when it is installed, and no late cop
   await all.n3.ready();
   await all.n3.read();
   expect(late.total).toBe(3);
-  await Effect.runPromise(deliveries[0]!);
+  await deliveries[0]!();
   await all.n3.read();
   expect(late.total).toBe(3);
 });

@@ -5,6 +5,7 @@ import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { expect, it } from "vitest";
+import { effectOf } from "../../../shell/embed/effect-server.ts";
 import {
   backupDirectory,
   backupServer,
@@ -23,11 +24,13 @@ import {
   startServer,
 } from "../../../shell/index.ts";
 import type { AnswerPeer } from "../../../shell/interfaces/link.ts";
+import { CALL } from "../../../shell/interfaces/link.ts";
+import { ended } from "../../../shell/interfaces/task.ts";
 import { LeaderCalls } from "../../../shell/runtime/forwarding.ts";
-import { CALL } from "../../../shell/transport/request-handler.ts";
-import { stub } from "../../service/api/host.ts";
+import { plainOf, stub } from "../../service/api/host.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { withStore } from "../parts.ts";
+import { askOf, scriptedAnswer } from "../scripts.ts";
 
 const counter = {
   initial: 0,
@@ -180,18 +183,21 @@ it.each(["ECONNRESET", 14])("the code %s of a storage's library is none of ours"
 /** How a call fails at a follower whose leader gives `answer`. */
 function forwardedFailure(answer: Effect.Effect<unknown>) {
   const route = Effect.map(stub({}).status, (it) => ({ ...it, leaderId: "n2" }));
-  const calls = new LeaderCalls(route, { ask: () => answer, serveCalls() {} });
-  return Effect.runPromise(Effect.flip(calls.define("any", () => Effect.void)(null)));
+  const calls = new LeaderCalls(plainOf(stub({ route })), {
+    ask: askOf(() => answer),
+    serveCalls() {},
+  });
+  return Effect.runPromise(Effect.flip(effectOf(calls.ask("n2", "any", null))));
 }
 
 it("a follower does not get the code of its former leader's removal", async () => {
   const handlers: AnswerPeer[] = [];
   const serveCalls = (it: AnswerPeer) => void handlers.push(it);
-  const former = new LeaderCalls(stub({}).status, { ask: () => Effect.never, serveCalls });
+  const former = new LeaderCalls(plainOf(stub({})), { ask: askOf(() => Effect.never), serveCalls });
   const detail = "n2 was removed [removed]";
   former.define("any", () =>
-    Effect.fail(new NotLeader({ leaderId: null, detail, code: "removed" })),
+    ended({ error: new NotLeader({ leaderId: null, detail, code: "removed" }) }),
   );
-  const error = await forwardedFailure(handlers[0]!("n1", { [CALL]: "any" }));
+  const error = await forwardedFailure(scriptedAnswer(handlers[0]!)("n1", { [CALL]: "any" }));
   expect(error).toEqual(new NotLeader({ leaderId: null }));
 });

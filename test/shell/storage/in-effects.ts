@@ -2,12 +2,23 @@
 
 import * as Effect from "effect/Effect";
 import type { PersistEffect, Snapshot } from "../../../kernel/index.ts";
-import { onStore } from "../../../shell/interfaces/abortable.ts";
+import { StorageError } from "../../../shell/interfaces/errors.ts";
 import type { Store } from "../../../shell/interfaces/store.ts";
 import type { StorageOptions } from "../../../shell/storage/index.ts";
 import { absolutePath } from "../../../shell/storage/paths.ts";
 import { dataDirectory } from "../../../shell/storage/sqlite.ts";
 import { FIRST_START } from "../parts.ts";
+
+/** An interruption aborts `work`, and waits for its end. Any error but a StorageError is a defect. */
+function onStore<A>(work: (signal: AbortSignal) => Promise<A>): Effect.Effect<A, StorageError> {
+  return Effect.callback<A, StorageError>((resume, signal) => {
+    const end = work(signal).then(
+      (value) => resume(Effect.succeed(value)),
+      (error) => resume(error instanceof StorageError ? Effect.fail(error) : Effect.die(error)),
+    );
+    return Effect.promise(() => end);
+  });
+}
 
 export function inEffects(store: Store) {
   return {

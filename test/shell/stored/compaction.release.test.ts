@@ -1,6 +1,5 @@
 /** The life of a snapshot on real directories, for machines in memory and on disk. */
 import { cpSync } from "node:fs";
-import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import { LocalNetwork, memoryStorage, sqliteMachine, startServer } from "../../../shell/index.ts";
 import { listSnapshots, snapshotPath } from "../../../shell/storage/snapshot-file.ts";
@@ -112,7 +111,7 @@ it("a received snapshot that the kernel does not install is deleted", async () =
       term,
       snapshot,
     } as const;
-    return Effect.runPromise(receiveSnapshot(message, Buffer.from(`${lastIndex}`)));
+    return receiveSnapshot(message, Buffer.from(`${lastIndex}`));
   };
   await Promise.all([receive(2, 5), receive(1, 9), receive(1, 3)]);
   await until(() => server.stale() === 5 && storeOf(storage).snapshotFiles.list().length === 1);

@@ -2,9 +2,10 @@
 import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
 import { Refused } from "../../../shell/index.ts";
-import { Expired } from "../../../shell/interfaces/internals.ts";
-import { readAcrossLeaderChange } from "../../../shell/runtime/forwarding.ts";
-import { committing, stub } from "../../service/api/host.ts";
+import { Expired } from "../../../shell/interfaces/errors.ts";
+import { promiseOf } from "../../../shell/interfaces/task.ts";
+import { readAcrossHandover } from "../../../shell/runtime/handover.ts";
+import { committing, plainOf, stub } from "../../service/api/host.ts";
 
 it.each([
   { cause: "a change of role", Failure: Refused, attempts: 2 },
@@ -16,9 +17,9 @@ it.each([
     made++;
     return Effect.fail(error);
   });
-  const server = stub({ read, status: committing().server.status });
-  expect(
-    await Effect.runPromise(Effect.flip(readAcrossLeaderChange(server, 10, server.read))),
-  ).toBe(error);
+  const server = plainOf(stub({ read, status: committing().server.status }));
+  expect(await promiseOf(readAcrossHandover(server, 10, server.read)).catch((it) => it)).toBe(
+    error,
+  );
   expect(made).toBe(attempts);
 });

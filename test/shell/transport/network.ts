@@ -8,17 +8,13 @@ import * as Exit from "effect/Exit";
 import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../../kernel/index.ts";
+import { effectOf } from "../../../shell/embed/effect-server.ts";
 import { LocalAdmission } from "../../../shell/identity/local-admission.ts";
 import type { PeerAdmission } from "../../../shell/interfaces/admission.ts";
+import type { TransportError } from "../../../shell/interfaces/errors.ts";
 import { Handle, Transport } from "../../../shell/interfaces/handles.ts";
-import type {
-  ElectionTimeouts,
-  Link,
-  PeerRequests,
-  Received,
-} from "../../../shell/interfaces/link.ts";
+import type { ElectionTimeouts, Link, Received } from "../../../shell/interfaces/link.ts";
 import type { ReplicaReport } from "../../../shell/interfaces/replica-report.ts";
-import type { TransportError } from "../../../shell/interfaces/services.ts";
 import { memoryRegistry } from "../../../shell/storage/memory.ts";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame, PREAMBLE } from "../../../shell/transport/frames.ts";
@@ -31,6 +27,8 @@ import {
 import { VERSION } from "../../../shell/version.ts";
 import { until } from "../../tools/until.ts";
 import { replacing } from "../parts.ts";
+import type { ScriptedAnswer, ScriptedAsk } from "../scripts.ts";
+import { answerOf } from "../scripts.ts";
 
 /** What a node has received. */
 export interface Arrived {
@@ -44,7 +42,11 @@ export interface Node {
   readonly port: number;
   readonly transport: Link;
   readonly certificates: typeof TransportCertificates.Service;
-  readonly requests: PeerRequests;
+  readonly requests: {
+    readonly ask: ScriptedAsk;
+    readonly serve: (answer: ScriptedAnswer) => void;
+    readonly drain: Effect.Effect<void>;
+  };
   /** The node's log. */
   readonly told: string[];
   readonly received: Received[];
@@ -115,11 +117,10 @@ export async function open(
         received.push(arrival);
         return true;
       },
-      receiveSnapshot: (message: InstallSnapshotRequest, data: Uint8Array) =>
-        Effect.suspend(() => {
-          snapshots.push({ message, data });
-          return behaviour.store?.({ message, data }) ?? Effect.void;
-        }),
+      receiveSnapshot: (message: InstallSnapshotRequest, data: Uint8Array) => {
+        snapshots.push({ message, data });
+        return Effect.runPromise(behaviour.store?.({ message, data }) ?? Effect.void);
+      },
     };
     before({ certificates });
     yield* transport.start(receiver).pipe(Scope.provide(scope));
@@ -129,7 +130,11 @@ export async function open(
       port: address?.port ?? 0,
       transport,
       certificates,
-      requests: transport,
+      requests: {
+        ask: (peer: string, request: unknown) => effectOf(transport.ask(peer, request)),
+        serve: (answer: ScriptedAnswer) => transport.serve(answerOf(answer)),
+        drain: Effect.promise(transport.drain),
+      },
       told,
       received,
       snapshots,

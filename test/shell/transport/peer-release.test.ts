@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { effectOf } from "../../../shell/embed/effect-server.ts";
 import { decode, encode } from "../../../shell/transport/codec.ts";
 import { FRAME, FrameReader, frame, readFrames } from "../../../shell/transport/frames.ts";
 import { OLDEST_PEER } from "../../../shell/transport/peer-release.ts";
@@ -167,7 +168,7 @@ describe("a peer that is dialled", () => {
     await until(() => node.counters()["outbound"] === 1);
     transport.send(heartbeat("n1", "n2", 1));
     transport.report("n2", REPORT);
-    const asked = await Effect.runPromise(Effect.flip(transport.ask("n2", "anything")));
+    const asked = await Effect.runPromise(Effect.flip(effectOf(transport.ask("n2", "anything"))));
     expect(asked.message).toContain("has not shown its release yet");
     await dial(unnamed(), reportWith({ anyResponse: true }));
     await until(() => node.reports.length > 0);

@@ -3,9 +3,9 @@
 import { connect } from "node:net";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
+import { Dismissed, NotServed } from "../../../shell/interfaces/link.ts";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
-import { Dismissed } from "../../../shell/transport/requests.ts";
 import { until } from "../../tools/until.ts";
 import { closeAll, connected, hello, open, plain } from "./network.ts";
 
@@ -15,7 +15,7 @@ it("each request gets its own answer, from the server that it was sent to", asyn
   const [a, b] = [await open(plain("n1")), await open(plain("n2"))];
   await connected(a, b);
   const early = Effect.flip(a.requests.ask("n2", 0));
-  expect(await Effect.runPromise(early)).toMatchObject({ _tag: "OutcomeUnknown" });
+  expect(await Effect.runPromise(early)).toBeInstanceOf(NotServed);
   b.requests.serve((peer, request) =>
     // Later requests are answered first.
     Effect.as(Effect.sleep(request === 1 ? 5 : 0), { peer, request }),
@@ -51,7 +51,7 @@ it("a server that drains answers what it has taken, and certainly refuses the re
   const ask = (it: string) => Effect.runPromise(a.requests.ask("n2", it)).catch((error) => error);
   const early = ask("early");
   await until(() => taken.length === 1);
-  const drained = Effect.runPromise(b.requests.drain!);
+  const drained = Effect.runPromise(b.requests.drain);
   const received = b.counters()["bytes_received"]!;
   const late = ask("late".repeat(1000));
   await until(() => b.counters()["bytes_received"]! > received + 4000);
@@ -71,7 +71,7 @@ it("a request that was taken stays unknown if the server ends before it has drai
   b.requests.serve(() => Effect.never);
   const asked = Effect.runPromise(Effect.flip(a.requests.ask("n2", 1)));
   await until(() => b.counters()["requests_received"] === 1);
-  Effect.runFork(b.requests.drain!);
+  Effect.runFork(b.requests.drain);
   await b.close();
   expect((await asked)._tag).toBe("OutcomeUnknown");
 });

@@ -6,7 +6,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import { afterEach, describe, expect, it } from "vitest";
-import { TransportError } from "../../../shell/interfaces/services.ts";
+import { TransportError } from "../../../shell/interfaces/errors.ts";
 import { sourceOfBytes } from "../../../shell/interfaces/snapshot-source.ts";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame } from "../../../shell/transport/frames.ts";
@@ -34,7 +34,11 @@ afterEach(async () => {
 });
 
 const send = (from: Node, data: Uint8Array): Promise<void> =>
-  Effect.runPromise(from.transport.sendSnapshot(install("n1", "n2"), sourceOfBytes(data)));
+  from.transport.sendSnapshot(
+    install("n1", "n2"),
+    sourceOfBytes(data),
+    new AbortController().signal,
+  );
 
 function sha256(data: Uint8Array): string {
   return createHash("sha256").update(data).digest("hex");

@@ -1,10 +1,10 @@
 /** Two hosts for `simulateHost`: one into which mistakes can be planted, and our own driver. */
 
-import * as Effects from "effect/Effect";
 import * as kernel from "../../../kernel/index.ts";
 import { Driver } from "../../../shell/driver/driver.ts";
 import type { DriverIo, Input } from "../../../shell/driver/driver-io.ts";
 import { isReserved } from "../../../shell/identity/record.ts";
+import type { Result } from "../../../shell/interfaces/task.ts";
 import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { restored as restoredFrom } from "../../../shell/replica/snapshot-contents.ts";
 import type { HostEnvironment, HostOutcome, HostUnderTest } from "../../../simulator/index.ts";
@@ -290,8 +290,9 @@ export function driverHost(
   env.after(0, () => handle({ kind: "wake" }));
   const onSuccess =
     <A>(callback: (value: A) => void) =>
-    (outcome: Effects.Effect<A, unknown>) =>
-      Effects.runSync(Effects.match(outcome, { onSuccess: callback, onFailure: () => {} }));
+    (result: Result<A>) => {
+      if ("value" in result) callback(result.value);
+    };
   return {
     commands: () => withRecords(shown === "stale" ? driver.machineState : served, servedIndex),
     receive: (message, snapshot = "") => {

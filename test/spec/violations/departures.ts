@@ -11,11 +11,7 @@ export const DEPARTURES: readonly Duty[] = [
     full: [
       edit(
         "does not skip the entries that its machine has",
-        [
-          APPLIER,
-          "(this.#shared.options.disk || this.#installing) && entry",
-          "this.#installing && entry",
-        ],
+        [APPLIER, "(this.#host.disk || this.#installing) && entry", "this.#installing && entry"],
         ["compatibility/embedded.ci.test.ts", "2c3851c.*ahead"],
       ),
       edit(

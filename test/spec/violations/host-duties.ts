@@ -9,7 +9,7 @@ import {
   SIMULATED_PORTABLE,
 } from "./duty.ts";
 
-const [SHARED, APPLIER] = ["shell/driver/shared.ts", "shell/driver/applier.ts"];
+const [CORE, APPLIER] = ["shell/driver/core.ts", "shell/driver/applier.ts"];
 const MAKE_SERVER = "shell/runtime/make-server.ts";
 const [LOOP, STORED_LOG] = ["portable/loop.ts", "portable/stored-log.ts"];
 const NO_LEASES = "It has no leases.";
@@ -62,7 +62,7 @@ export const HOST_DUTIES: readonly Duty[] = [
       edit(
         "forgets what `serve-reads` has returned",
         [
-          SHARED,
+          CORE,
           "this.#core = result.host;",
           'if (input.kind !== "serve-reads") this.#core = result.host;',
         ],
@@ -106,11 +106,7 @@ export const HOST_DUTIES: readonly Duty[] = [
     full: [
       edit(
         "gives a program the kernel's own list of voters",
-        [
-          "shell/runtime/server-handle.ts",
-          "withNames(snapshot.configuration)",
-          "snapshot.configuration",
-        ],
+        ["shell/runtime/plain-server.ts", "withNames(it.configuration)", "it.configuration"],
         ["shell/embed/isolation.ci.test.ts"],
       ),
     ],
@@ -252,7 +248,7 @@ export const HOST_DUTIES: readonly Duty[] = [
         [
           "shell/driver/driver.ts",
           "    for (const effect of effects) {\n",
-          '    for (const effect of effects) {\n      if (effect.kind === "send") this.#shared.io.send(effect.message);\n',
+          '    for (const effect of effects) {\n      if (effect.kind === "send") this.parts.send(effect.message);\n',
         ],
         ["spec/induction/servers.ci.test.ts", "runs of the full server"],
       ),
@@ -276,7 +272,7 @@ export const HOST_DUTIES: readonly Duty[] = [
       edit(
         "starts from `initial`, although it has a snapshot",
         [
-          APPLIER,
+          "shell/driver/parts.ts",
           "restored ?? beginningOf(machine, true)",
           "{ ...(restored ?? beginningOf(machine, true)), state: machine.initial }",
         ],
@@ -344,11 +340,7 @@ export const HOST_DUTIES: readonly Duty[] = [
       ),
       edit(
         "reports a later index than it has installed",
-        [
-          SHARED,
-          'kind: "installed", lastIndex: index,',
-          'kind: "installed", lastIndex: index + 1,',
-        ],
+        [CORE, 'kind: "installed", lastIndex: index,', 'kind: "installed", lastIndex: index + 1,'],
         FULL_REPLAY,
       ),
     ],
@@ -373,7 +365,7 @@ export const HOST_DUTIES: readonly Duty[] = [
         [
           APPLIER,
           "    this.#run(leadership);\n    this.#mend();",
-          "    const { state } = this.#at;\n    this.#run(leadership);\n    if (!this.replica.isPaused) this.#shared.serveReads(this.replica.state, state);\n    this.#mend();",
+          "    const { state } = this.#at;\n    this.#run(leadership);\n    if (!this.#replica.isPaused) this.#host.core.serveReads(this.#replica.state, state);\n    this.#mend();",
         ],
         FULL_REPLAY,
       ),
@@ -423,7 +415,7 @@ export const HOST_DUTIES: readonly Duty[] = [
     full: [
       edit(
         "draws a negative part of the election timeout",
-        [SHARED, "this.#random() * this", "(this.#random() - 0.5) * this"],
+        [CORE, "this.#random() * this", "(this.#random() - 0.5) * this"],
         FULL_REPLAY,
       ),
     ],
@@ -442,9 +434,9 @@ export const HOST_DUTIES: readonly Duty[] = [
       edit(
         "gives a batch the time of the batch before",
         [
-          SHARED,
-          "    this.#clock = this.#clockAt(now);\n    this.awake",
-          '    this.#clock = this.#clockAt(Reflect.get(this, "last") ?? now);\n    Reflect.set(this, "last", now);\n    this.awake',
+          CORE,
+          "    this.#clock = this.#clockAt(now);\n  }",
+          '    this.#clock = this.#clockAt(Reflect.get(this, "last") ?? now);\n    Reflect.set(this, "last", now);\n  }',
         ],
         ["shell/driver/lease.test.ts"],
       ),
@@ -457,11 +449,7 @@ export const HOST_DUTIES: readonly Duty[] = [
     full: [
       edit(
         "takes the wall clock for the monotonic one",
-        [
-          "shell/runtime/runtime.ts",
-          "Number(clock.monotonicTimeNanosUnsafe()) / 1e6",
-          "clock.currentTimeMillisUnsafe()",
-        ],
+        ["shell/interfaces/clock.ts", "now: () => performance.now(),", "now: () => Date.now(),"],
         FULL_REPLAY,
       ),
     ],
@@ -478,7 +466,7 @@ export const HOST_DUTIES: readonly Duty[] = [
     full: [
       edit(
         "passes no wall clock, so a suspended leader keeps its lease",
-        [SHARED, "(config.leaseReads && boot.wallClock) || (() => 0)", "() => 0"],
+        [CORE, "config.leaseReads ? boot.wallClock : undefined", "undefined"],
         ["shell/driver/lease.test.ts", "suspended"],
       ),
     ],
@@ -492,8 +480,8 @@ export const HOST_DUTIES: readonly Duty[] = [
         "also passes the kernel's own event for a read",
         [
           "shell/driver/request-batcher.ts",
-          '    this.#shared.take({ kind: "read",',
-          '    this.#shared.step({ kind: "read", read: "read" });\n    this.#shared.take({ kind: "read",',
+          '    this.#host.core.take({ kind: "read",',
+          '    this.#host.core.step({ kind: "read", read: "read" });\n    this.#host.core.take({ kind: "read",',
         ],
         FULL_REPLAY,
       ),
@@ -517,9 +505,9 @@ export const HOST_DUTIES: readonly Duty[] = [
       edit(
         "passes a wall clock in microseconds",
         [
-          SHARED,
-          "return { now, wall: this.#wallClock(), jitterMs };",
-          "return { now, wall: 1000 * this.#wallClock(), jitterMs };",
+          CORE,
+          "return { now, wall: this.#wallClock?.() ?? 0, jitterMs };",
+          "return { now, wall: 1000 * (this.#wallClock?.() ?? 0), jitterMs };",
         ],
         FULL_REPLAY,
       ),

@@ -100,8 +100,8 @@ export const SESSION_DUTIES: readonly Duty[] = [
         "denies a command that the rule leaves in doubt",
         [
           SESSION,
-          'if (action === "deny") return call.end(Exit.fail(error));',
-          'if (failure !== "unknown") return call.end(Exit.fail(error));',
+          'if (action === "deny") return call.end({ error });',
+          'if (failure !== "unknown") return call.end({ error });',
         ],
         ["shell/embed/session.ci.test.ts", "a refusal after a lost answer"],
       ),
@@ -125,8 +125,8 @@ export const SESSION_DUTIES: readonly Duty[] = [
         "sends a batch again after a lost answer",
         [
           SENDER,
-          "else for (const it of batch) tell(it, Exit.failCause(answer.cause));",
-          "else for (const it of batch) this.send(it, this.#parts.route());",
+          "else for (const it of batch) tell(it, answer);",
+          "else for (const it of batch) this.send(it);",
         ],
         SESSIONS_REPLAY,
       ),

@@ -6,7 +6,8 @@
  * than its least number only while the cluster takes few writes between two uses of a session.
  */
 import * as Effect from "effect/Effect";
-import { FifoSemaphore } from "./fifo-semaphore.ts";
+import { FifoSemaphore } from "../../shell/interfaces/fifo-semaphore.ts";
+import { withPermits } from "../api/permits.ts";
 
 /** So many writes between two uses of a session may have used a tenth of the table. */
 const CROWDED = 1000;
@@ -75,5 +76,5 @@ export function makeSessionPool<E>(
       const release = Effect.sync(() => hasExpired || idle.push(session));
       return Effect.ensuring(used, release);
     });
-  return (use) => permits.use(1, attempt(use, most));
+  return (use) => withPermits(permits, 1, attempt(use, most));
 }
