@@ -17,7 +17,7 @@ const STRICT = "cvc5 --user-pat=strict --no-cbqi --term-db-mode=relevant";
 
 /** These limits count steps, so that a busy machine confirms the same conditions. */
 export const INCREMENTAL = `${STRICT} --incremental --rlimit-per=100000`;
-/** The conditions of the TLA+ modules have no patterns, so some need enumeration. */
+/** Tried in order. Those that enumerate terms can find an instance that no pattern gives. */
 export const SOLVERS: readonly string[] = [
   `${STRICT} --rlimit-per=1000000`,
   "cvc5 --enum-inst --rlimit-per=500000",

@@ -1,6 +1,6 @@
 /**
- * The proof of Raft's core notices bugs, and its formulas are true of runs. The proof itself runs
- * as a part of `quorate prove`.
+ * The proof of Raft's core notices bugs, and its formulas are true of runs. `quorate tla prove`
+ * makes the proof itself.
  */
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
