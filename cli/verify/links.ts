@@ -92,7 +92,7 @@ export const LINKS = {
     limits: "Known bugs, around which the scopes were designed.",
     assumptions: [],
     hasBug: false,
-    page: "docs/seeded-bugs.md",
+    page: "docs/lists/seeded-bugs.md",
   },
   unbounded: {
     title: "Abstract interpretation",

@@ -1,6 +1,6 @@
 /**
  * The admission protocol, as pure functions: whom a server talks to, and when it participates.
- * `test/shell/identity/model.ts` model-checks it. `docs/identity.md` explains it.
+ * `test/shell/identity/model.ts` model-checks it. `docs/members.md` explains it.
  *
  * Servers tell each other what they have seen, and each draws its own conclusions. A server refuses
  * the peers that contradict what it knows, and excludes only itself. So an empty, foreign or stray

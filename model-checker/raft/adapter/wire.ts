@@ -1,4 +1,4 @@
-/** The JSON-lines protocol between quorate and an adapter. See `docs/adapter-protocol.md`. */
+/** The JSON-lines protocol between quorate and an adapter. See `docs/adapters.md`. */
 import * as Result from "effect/Result";
 import * as Schema from "effect/Schema";
 
