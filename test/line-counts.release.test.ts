@@ -29,7 +29,7 @@ function withImports(files: readonly string[]): string[] {
 /** The groups of the README that are no whole folders. */
 const BY_FILE: Record<string, string[]> = {
   "The proved code": proved,
-  "What else the thin shell imports": withImports(filesOf("portable/**/*.ts")).filter(
+  "What else the portable server imports": withImports(filesOf("portable/**/*.ts")).filter(
     (it) => !it.startsWith("portable/") && !proved.includes(it),
   ),
 };

@@ -1,4 +1,4 @@
-/** The table of docs/machine-calls.md, compared with what both servers do. */
+/** The table of state-machine/README.md, compared with what both servers do. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ import { until } from "./tools/until.ts";
 
 /** The occasions of one column, each with its functions in the order of their names. */
 function documented(column: 1 | 2) {
-  const page = readFileSync(new URL("../docs/machine-calls.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../state-machine/README.md", import.meta.url), "utf8");
   const [, , ...rows] = /^\| When a server.*?(?=\n\n)/ms.exec(page)![0].split("\n");
   const cells = rows.map((row) => row.split("|").slice(1, -1));
   return Object.fromEntries(

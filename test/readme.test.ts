@@ -57,14 +57,14 @@ test("spec/README.md names each folder of which an auditor of safety must read a
 
 describe("the map of the source", () => {
   test("says what each folder is for", () => {
-    const named = rowsUnder(read("docs/source.md"), "Folder").flatMap(([names = ""]) =>
+    const named = rowsUnder(read("docs/architecture.md"), "Folder").flatMap(([names = ""]) =>
       [...names.matchAll(/`([\w-]+)\/`/g)].map(([, name]) => name as string),
     );
     expect(named.sort()).toEqual([...FOLDERS, "tla", "deploy"].sort());
   });
 
   test("names sources that exist", () => {
-    const rows = rowsUnder(read("docs/source.md"), "Technique");
+    const rows = rowsUnder(read("CONTRIBUTING.md"), "Technique");
     const paths = rows.flatMap(([, sources = ""]) => sources.replaceAll("`", "").split(", "));
     expect(paths.length).toBeGreaterThan(5);
     expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
@@ -72,7 +72,7 @@ describe("the map of the source", () => {
 
   test("says why each dependency is there", () => {
     const { dependencies, devDependencies } = JSON.parse(read("package.json"));
-    const listed = rowsUnder(read("docs/source.md"), "Package").flatMap(([names = ""]) =>
+    const listed = rowsUnder(read("CONTRIBUTING.md"), "Package").flatMap(([names = ""]) =>
       [...names.matchAll(/`([^`]+)`/g)].map(([, name]) => name as string),
     );
     expect(listed.sort()).toEqual(Object.keys({ ...dependencies, ...devDependencies }).sort());
@@ -106,11 +106,11 @@ describe("kernel/README.md", () => {
   });
 });
 
-describe("docs/architecture.md", () => {
+describe("docs/api.md", () => {
   test("lists each entry of the package", () => {
     const entries = Object.keys(JSON.parse(read("package.json")).exports);
     const names = entries.flatMap((it) => /^\.\/([\w-]+)$/.exec(it)?.[1] ?? []);
-    const listed = rowsUnder(read("docs/architecture.md"), "Entry").join();
+    const listed = rowsUnder(read("docs/api.md"), "Entry").join();
     expect(listed.match(/(?<=`quorate\/)[\w-]+/g)?.sort()).toEqual(names.sort());
   });
 });
@@ -130,13 +130,14 @@ describe("the first comment of a kernel file", () => {
   });
 });
 
-describe("docs/seeded-bugs.md", () => {
+describe("docs/lists/seeded-bugs.md", () => {
   test("has the table of all bugs", () => {
-    const page = read("docs/seeded-bugs.md");
+    const page = read("docs/lists/seeded-bugs.md");
     const start = page.indexOf("## Out of reach");
     const end = page.indexOf("## Bugs that this kernel cannot have");
     const renewed = `${page.slice(0, start)}${outOfReachTable()}${bugTables()}${page.slice(end)}`;
-    if (process.env["QUORATE_REWRITE"]) writeFileSync(join(root, "docs/seeded-bugs.md"), renewed);
+    if (process.env["QUORATE_REWRITE"])
+      writeFileSync(join(root, "docs/lists/seeded-bugs.md"), renewed);
     const hint = "renew the page: QUORATE_REWRITE=1 npx vitest run test/readme.test.ts";
     expect(page === renewed, hint).toBe(true);
   });

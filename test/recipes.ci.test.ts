@@ -64,10 +64,11 @@ function terminal(cwd: string) {
   return { type, shows, run };
 }
 
-it("three embedded processes wait for each other, and go on without their leader", async () => {
+it("three processes wait for each other, go on without their leader, and keep their count", async () => {
   const [program = "", commands = ""] = await recipe("docs/embedding.md", "Run three processes");
   const folder = newFolder(IN_PACKAGE);
-  writeFileSync(join(folder, "shop.ts"), program);
+  const namesLeader = "setInterval(() => console.log(server.status().leaderId, 'leads'), 200);";
+  writeFileSync(join(folder, "shop.ts"), program.replace("throw await", `${namesLeader}\n$&`));
   const [first = "", ...others] = commands.split("\n");
   const user = terminal(folder);
   user.type(first);
@@ -75,11 +76,16 @@ it("three embedded processes wait for each other, and go on without their leader
   expect(read("docs/embedding.md")).toMatch(waits);
   await user.shows(waits);
   user.type(others.join("\n"));
-  const screen = await user.shows(/^n\d reads \d+, and n\d leads$/m);
-  const [, leader] = /and n(\d) leads/.exec(screen) ?? [];
+  for (const id of IDS) await user.shows(new RegExp(`^${id} reads \\d+$`, "m"));
+  const [, leader] = /.*^n(\d) leads$/ms.exec(await user.shows(/^n\d leads$/m)) ?? [];
   await user.run(`kill -9 %${leader}`);
-  await user.shows(new RegExp(`^n\\d reads \\d+, and n[^${leader}] leads$`, "m"));
-  await user.run("JOBS=$(jobs -pr); kill $JOBS; for job in $JOBS; do wait $job; done");
+  const goesOn = new RegExp(`^n[^${leader}] leads$[^]*^n[^${leader}] reads (\\d+)$`, "m");
+  const [, count] = goesOn.exec(await user.shows(goesOn)) ?? [];
+  await user.run("kill $(jobs -pr); wait");
+  await user.run(commands.replaceAll(" --create", ""));
+  const reads = /^n\d reads (\d+)$/m;
+  const [, afterRestart] = reads.exec(await user.shows(reads)) ?? [];
+  expect(Number(afterRestart)).toBeGreaterThan(Number(count));
 });
 
 it("a cluster grows, and replaces a server that has crashed", async () => {

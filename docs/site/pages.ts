@@ -47,7 +47,7 @@ export function pageOfSource(path: string, text: string): string {
 }
 
 /** Long lists, whose many words would bury the guides among the results of a search. */
-const UNSEARCHED = /^(?:api\/|spec\/|CHANGELOG|docs\/(?:scopes|seeded-bugs)\.md)/;
+const UNSEARCHED = /^(?:api\/|spec\/|CHANGELOG|docs\/lists\/(?!flags))/;
 
 /** `text` with the settings of its page. */
 export function withSettings(path: string, text: string): string {

@@ -1,6 +1,6 @@
 """The protocol half of an adapter in Python. It knows no library: copy it as it is.
 
-Write a subclass of `Server`, and call `serve`. See docs/adapter-protocol.md.
+Write a subclass of `Server`, and call `serve`. See docs/adapters.md.
 """
 import hashlib
 import inspect

@@ -46,28 +46,37 @@ const deployed = (): string =>
     ["/var/lib/books", "books"],
     ["listen(9100", "listen(0"],
   );
+const tutorial = (): string =>
+  edited(blockOf("docs/embedding.md", "shop-data"), ALONE, ["process.argv[2]!", '"n1"']);
 const PAGES = {
   "operating.md": deployed,
-  "embedding.md": () => edited(blockOf("docs/embedding.md", "shop-data"), ALONE),
+  "embedding.md": () =>
+    edited(tutorial(), [/throw await.*/, blockOf("docs/embedding.md", "SIGTERM")]),
   "kubernetes.md": () =>
     edited(deployed(), [/import \{ createServer.*/, ""], [/const metrics.*/s, ""]) +
     edited(blockOf("docs/kubernetes.md", "probes"), ["listen(8101)", 'listen(0, "127.0.0.1")']),
 };
 const DISK_ERROR = { code: 1, output: expect.stringMatching(/\[disk-(error|full)\]/) };
 
+const FILL_DISK =
+  'async () => { for (;;) await server.propose("0".repeat(500_000)); }).catch(() => {}';
+
 describe.each(Object.entries(PAGES))("the server of %s", (_, source) => {
   const runWith = (work: string) =>
     runSource(edited(source(), ['process.once("SIGTERM"', `server.ready().then(${work});\n$&`]));
 
   it("exits with 1 after a disk error", async () => {
-    const fill =
-      'async () => { for (;;) await server.propose("0".repeat(500_000)); }).catch(() => {}';
-    expect(await runWith(fill)).toEqual(DISK_ERROR);
+    expect(await runWith(FILL_DISK)).toEqual(DISK_ERROR);
   });
 
   it("exits with 0 after SIGTERM", async () => {
     expect(await runWith("() => process.kill(process.pid)")).toMatchObject({ code: 0 });
   });
+});
+
+it("the first program of embedding.md exits with 1 after a disk error", async () => {
+  const source = edited(tutorial(), ["throw await", `server.ready().then(${FILL_DISK});\n$&`]);
+  expect(await runSource(source)).toEqual(DISK_ERROR);
 });
 
 it("a server of the bank exits with 1 after a disk error", async () => {

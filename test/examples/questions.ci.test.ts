@@ -9,13 +9,15 @@ import { ROOT } from "../tools/root.ts";
 const FILE = /as `(\w+\.\w+)`[^\n]*\n\n```[^\n]*\n(.*?)```/gs;
 const COMMAND = /```sh\nnpx quorate ([^\n]*)\n```\n\n```text\n(.*?)```/gs;
 
-/** The page leaves out bounds and figures, and the lines whose length depends on the folder. */
+/** The page leaves out bounds, figures, logs and the lines whose length depends on the folder. */
 function excerptOf(text: string): string {
   return text
     .replace(/^From .*?\n\n/s, "")
     .replace(/(within these bounds:\n)(?: {2}.*\n)+/, "$1  ...\n")
     .replace(/^( {2}┃ leads.*\n.*\n\n|States in .*\n(?: {2}.*\n)*)/gm, "")
     .replace(/^(Checked|Made|No scope's|To save this|watch it: [^.\n]*~).*\n/gm, "")
+    .replace(/^ +Logs at the end .*\n(?:.+\n)*/gm, "")
+    .replace(/^(reproduce|watch it): .*\n/gm, "")
     .replace(/\n{3,}/g, "\n\n")
     .replace(/\n+$/, "\n");
 }

@@ -9,10 +9,9 @@ it("the page gives a reason for each seeded bug that is proved", () => {
   expect(rows.flatMap(([names = ""]) => names.match(/(?<=`)[a-z-]+(?=`)/g))).toEqual(EXCUSED);
 });
 
-it("the pages count the seeded stalls that the experiment demands to be refuted", () => {
+it("the evidence counts the seeded stalls that the experiment demands to be refuted", () => {
   const stalls = bugs.filter(({ harms }) => harms === "liveness");
   const refuted = stalls.filter(({ name }) => !EXCUSED.includes(name));
-  expect(read("docs/proof.md")).toContain(`${refuted.length} of the ${stalls.length} that harm`);
-  const sentence = `Of the ${stalls.length} .* \`quorate prove\` refutes ${refuted.length},`;
+  const sentence = `the ${stalls.length} seeded bugs .* \`quorate prove\` refutes ${refuted.length},`;
   expect(read("docs/evidence.md")).toMatch(new RegExp(sentence));
 });

@@ -59,12 +59,14 @@ describe("the navigation of the site", () => {
   it("has the groups and pages of the index", () => {
     const groups = groupsOf(readFileSync(join(ROOT, "docs/README.md"), "utf8"));
     expect(groups.map(({ text }) => text)).toEqual([
-      "Tutorials",
-      "How-to guides",
+      "Start here",
+      "Build an application",
+      "Operate a cluster",
+      "Check Raft and other protocols",
+      "Work on the kernel",
       "Reference",
-      "Explanation",
     ]);
-    expect(groups[2]?.items[1]).toEqual({ text: "Glossary", link: "glossary.md" });
+    expect(groups[5]?.items[1]).toEqual({ text: "Glossary", link: "glossary.md" });
   });
 
   it("has every module of the package once in the API reference", () => {

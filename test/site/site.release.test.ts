@@ -110,7 +110,7 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
       .click();
     await page.getByRole("searchbox").fill("tls");
     const first = page.getByRole("option").first().getByRole("link");
-    expect(await first.getAttribute("href")).toMatch(/docs\/(?!command-line)/);
+    expect(await first.getAttribute("href")).toMatch(/docs\/(?!command-line|lists)/);
     await page.getByRole("searchbox").fill("circuit breaker");
     await page
       .getByRole("option", { name: /When to use what/ })
@@ -123,7 +123,7 @@ describe.skipIf(!hasChromium)("in a browser, below any path, the site", () => {
     // The pages are laid out without their scripts, and load sooner.
     const page = await visit("overview.html", false);
     const wide: string[] = [];
-    for (const name of globSync("docs/*.md", { cwd: ROOT }).sort()) {
+    for (const name of globSync(["docs/*.md", "docs/lists/*.md"], { cwd: ROOT }).sort()) {
       await page.goto(origin + base + name.replace("README", "index").replace(/md$/, "html"));
       for (const width of [390, 1366]) {
         await page.setViewportSize({ width, height: 800 });

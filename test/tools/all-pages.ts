@@ -14,6 +14,7 @@ export function read(path: string): string | null {
 const pages = [
   "*.md",
   "docs/*.md",
+  "docs/lists/*.md",
   "*/README.md",
   "{model-checker,shell}/**/README.md",
   "{spec,prover}/*/**/*.md",

@@ -1,5 +1,5 @@
 /**
- * The table of checks in `cli/README.md` and the sections of `docs/scopes.md`, from
+ * The table of checks in `cli/README.md` and the sections of `docs/lists/scopes.md`, from
  * the JSON of `quorate verify`. To renew them:
  * `node test/tools/evidence.ts quorate-report/report.json`.
  */
@@ -17,7 +17,7 @@ import { features, meetingsOf } from "../../spec/properties/features.ts";
 import { messageKinds, staleInEveryRole } from "../../spec/properties/stale-messages.ts";
 
 export const PAGE = new URL("../../cli/README.md", import.meta.url);
-export const SCOPES = new URL("../../docs/scopes.md", import.meta.url);
+export const SCOPES = new URL("../../docs/lists/scopes.md", import.meta.url);
 
 const line = (cells: readonly (string | number)[]) => `| ${cells.join(" | ")} |`;
 const table = (head: readonly string[], rows: readonly string[]) =>

@@ -95,43 +95,34 @@ function methods(): readonly Member[] {
   return all.map((member) => own.find(({ name }) => name === member.name) ?? member);
 }
 
+/** The optional options that a guide asks its reader to set. All others are for experts. */
+const OF_GUIDES = [
+  ...["create", "join", "listen", "tls", "logger", "timing", "journal"],
+  ...["maxStateBytes", "acceptWhenFull", "digest", "rewriteHistory", "checkSnapshots"],
+  "forwardProposals",
+];
+
 export function serverOptionsPage(): string {
   const general = ["peers", "stateMachine", "onApplied"];
-  return `# Options and methods of \`startServer\`
+  const all = joined(["SimpleOptions", "ServerOptions", "RoomOptions"], general);
+  const forExperts = all.filter((it) => it.isOptional && !OF_GUIDES.includes(it.name));
+  return `# Options and methods of the full server
 
 <!-- Generated from the types: QUORATE_REWRITE=1 npx vitest run test/server-options.test.ts -->
 
-[The tutorial](embedding.md) shows these in use. A sign § refers to Ongaro's thesis on Raft.
+[The tutorial](embedding.md) shows \`startServer\` in use. A sign § refers to Ongaro's thesis on Raft.
 
 ## Options
 
 An unknown option only causes a warning. An optional switch is off by default.
 
-${options(joined(["SimpleOptions", "ServerOptions", "RoomOptions"], general))}
-
-### timing
-
-All times are in milliseconds.
-
-${settings("Timing", defaultTiming)}
-
-### snapshots
-
-${settings("SnapshotPolicy", snapshotDefaults)}
-
-### kernel
-
-${settings("KernelConfig", kernelConfig("n1", kernelDefaults))}
-
-### limits
-
-${settings("TransportLimits", defaultLimits)}
+${options(all.filter((it) => !forExperts.includes(it)))}
 
 ## The state machine
 
-If \`apply\` changes its state in place and then throws, [that change stays](failures.md).
+If \`apply\` changes its state in place and then throws, [that change stays](errors.md#when-apply-throws).
 
-This table shows the type \`StateMachine\`. You can leave out both \`snapshot\` and \`restore\` to get [the default snapshot](embedding.md#keep-maps-and-dates). The type \`TextMachineOptions\` allows that.
+This table shows the type \`StateMachine\`. You can leave out both \`snapshot\` and \`restore\` to get [the default snapshot](snapshots.md#the-default-snapshot). The type \`TextMachineOptions\` allows that.
 
 ${options(membersOf("StateMachine"))}
 
@@ -152,5 +143,29 @@ ${fields(membersOf("MemberOptions"))}
 ### The status
 
 ${fields(membersOf("Status"))}
+
+## Options for experts
+
+No guide needs these, apart from \`electionTimeout\`. Leave them at their defaults unless you have measured a reason.
+
+${fields(forExperts)}
+
+### timing
+
+All times are in milliseconds.
+
+${settings("Timing", defaultTiming)}
+
+### snapshots
+
+${settings("SnapshotPolicy", snapshotDefaults)}
+
+### kernel
+
+${settings("KernelConfig", kernelConfig("n1", kernelDefaults))}
+
+### limits
+
+${settings("TransportLimits", defaultLimits)}
 `;
 }

@@ -46,7 +46,7 @@ const tla = {
 
 /** Ranks written pages of the manual above all others. The browser gets this function as text. */
 function boostDocument(address: string): number {
-  return /docs\/(?!#|command-line|server-options|.*#next$)/.test(address) ? 4 : 1;
+  return /docs\/(?!#|lists|command-line|server-options|.*#next$)/.test(address) ? 4 : 1;
 }
 
 export default {

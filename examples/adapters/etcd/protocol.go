@@ -1,5 +1,5 @@
 // The protocol half of an adapter in Go. It knows no library: copy it as it is, with digest.go.
-// Implement Server, and call Serve. See docs/adapter-protocol.md.
+// Implement Server, and call Serve. See docs/adapters.md.
 
 package main
 

@@ -1,4 +1,4 @@
-/** Each edit removes what `docs/evidence.md` says makes a departure from the statements safe. */
+/** Each edit removes what `spec/statement/README.md` says makes a departure safe. */
 import { type Duty, edit } from "./duty.ts";
 
 const APPLIER = "shell/driver/applier.ts";

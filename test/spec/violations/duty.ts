@@ -17,7 +17,7 @@ export interface Violation {
 export type Evidence = readonly Violation[] | string;
 
 export interface Duty {
-  /** The name of an assumption in `assumptions.ts`, or "departures" for those of `evidence.md`. */
+  /** The name of an assumption in `assumptions.ts`, or "departures" for those of its README. */
   readonly of: string;
   /** Some words from each sentence that states the duty, also from an "Assumed" of a statement. */
   readonly quotes: readonly string[];

@@ -37,7 +37,7 @@ const ofSessions = ["sessions.ts", "server-sessions.ts"].flatMap((file) => {
 });
 
 const [, departures = ""] = /departs from the statements\..*\n\n((?:- .*\n)+)/.exec(
-  read("docs/evidence.md")!,
+  read("spec/statement/README.md")!,
 )!;
 const ofDepartures = [...departures.matchAll(/^- \*\*(.*?)\*\*/gm)].map(([, text = ""]) => ({
   of: "departures",

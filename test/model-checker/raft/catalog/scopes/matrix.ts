@@ -1,4 +1,4 @@
-/** `docs/scopes.md`: each section comes from a report of real runs of two parts. */
+/** `docs/lists/scopes.md`: each section comes from a report of real runs of two parts. */
 import { expect, test } from "vitest";
 import type { Outcome } from "../../../../../cli/verify/part.ts";
 import { type Scope, scopes } from "../../../../../model-checker/index.ts";
