@@ -228,7 +228,7 @@ it("the systemd unit starts a server again after an early reload, or a busy port
   expect(["0", ...(listed("RestartPreventExitStatus") ?? [])]).not.toContain(`${code}`);
 });
 
-it("the manual's embedded server gives Prometheus every metric that the alerts ask for", async () => {
+it("the manual's full server gives Prometheus every metric that the alerts ask for", async () => {
   const port = await freePort();
   const peer = `127.0.0.1:${port + 1000}`;
   await quorateProcess([
