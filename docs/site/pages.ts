@@ -1,6 +1,16 @@
 /** Maps the repository's files to pages of the site, and rewrites their links. Pure functions. */
 import { posix } from "node:path";
 
+/** The texts of the repository that the site has, and whose links and programs the tests check. */
+export const TEXTS = [
+  "*.md",
+  "docs/*.md",
+  "docs/lists/*.md",
+  "*/README.md",
+  "{model-checker,shell,state-machine}/**/README.md",
+  "{spec,prover}/*/**/*.md",
+];
+
 /** The page that shows the file `path` of the repository: a text as it is, others as code. */
 export function pageOf(path: string): string {
   if (!path.endsWith(".md")) return `source/${path}.md`;

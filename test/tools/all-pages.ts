@@ -1,6 +1,7 @@
 /** The pages of the manual, with their texts. */
 import { existsSync, globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { TEXTS } from "../../docs/site/pages.ts";
 
 export const ROOT = join(import.meta.dirname, "../..");
 
@@ -11,14 +12,7 @@ export function read(path: string): string | null {
   return statSync(file).isDirectory() ? path : readFileSync(file, "utf8");
 }
 
-const pages = [
-  "*.md",
-  "docs/*.md",
-  "docs/lists/*.md",
-  "*/README.md",
-  "{model-checker,shell}/**/README.md",
-  "{spec,prover}/*/**/*.md",
-]
-  .flatMap((pattern) => globSync(pattern, { cwd: ROOT, exclude: ["node_modules"] }))
-  .map((path) => path.replaceAll("\\", "/"));
+const pages = TEXTS.flatMap((pattern) =>
+  globSync(pattern, { cwd: ROOT, exclude: ["node_modules"] }),
+).map((path) => path.replaceAll("\\", "/"));
 export const texts = [...new Set(pages)].map((path) => ({ path, text: read(path) ?? "" }));
