@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { inspect } from "node:util";
-import { copyOfResponse } from "../shell/outcomes/response-copy.ts";
+import { copyOfResponse } from "../shell/outcomes/apply-entry.ts";
 import { withStrictness } from "../shell/outcomes/strictness.ts";
 import { textMachineOf } from "../state-machine/command-codec.ts";
 import type { StateMachine, StoredMachine } from "../state-machine/index.ts";

@@ -3,7 +3,7 @@
 import type { LogIndex } from "../kernel/index.ts";
 import { checkLinearizability, type History } from "../linearizability/index.ts";
 import { messageOf } from "../shell/interfaces/error-message.ts";
-import { copyOfResponse } from "../shell/outcomes/response-copy.ts";
+import { copyOfResponse } from "../shell/outcomes/apply-entry.ts";
 import { type ContractError, withContractChecks } from "../state-machine/contract.ts";
 import {
   type Applied,

@@ -14,21 +14,17 @@ const LONGEST_GAP = 1.5;
 export class AwakeClock {
   readonly #longestGapMs: number;
   #last: number;
-  #now = 0;
+  /** Milliseconds since the start. */
+  now = 0;
 
   constructor({ heartbeatInterval }: Timing, now: number) {
     this.#longestGapMs = LONGEST_GAP * heartbeatInterval;
     this.#last = now;
   }
 
-  /** Milliseconds since the start. */
-  get now(): number {
-    return this.#now;
-  }
-
   /** The driver runs at the time `now` of the host's clock. */
   advance(now: number): void {
-    this.#now += Math.min(now - this.#last, this.#longestGapMs);
+    this.now += Math.min(now - this.#last, this.#longestGapMs);
     this.#last = now;
   }
 }

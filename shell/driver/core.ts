@@ -1,7 +1,7 @@
 /**
- * The pure core of `host/`, as a driver holds it: with its state, its clock and its assertions. It
- * journals each step of the kernel. The core returns a ticket with each answer, and the ticket is
- * the request itself.
+ * The pure core of `host/`, as a driver holds it: with its state, clock, counters and assertions.
+ * It journals each step of the kernel. The core returns a ticket with each answer, and the ticket
+ * is the request itself.
  */
 
 import { needsRelease } from "../../host/barrier.ts";
@@ -35,7 +35,7 @@ import type {
 } from "../../kernel/index.ts";
 import { OutcomeUnknown, Stopped } from "../interfaces/errors.ts";
 import type { StepJournal } from "../interfaces/journal.ts";
-import type { View } from "../interfaces/view.ts";
+import type { Count, View } from "../interfaces/view.ts";
 import type { Outcome } from "../outcomes/apply-entry.ts";
 import type { Diagnosis } from "../participation/codes.ts";
 import type { Permissions } from "../participation/participation.ts";
@@ -56,6 +56,7 @@ export class Core<S, R> implements View {
   /** `start` sets it. */
   state!: State;
   now: number;
+  readonly counters: Record<string, number> = {};
   /** The clock of the current batch. */
   #clock: Clock;
   #settings: HostSettings;
@@ -101,6 +102,10 @@ export class Core<S, R> implements View {
     const jitterMs = this.#random() * this.#host.timing.electionTimeout;
     return { now, wall: this.#wallClock?.() ?? 0, jitterMs };
   }
+
+  readonly count: Count = (name, by = 1) => {
+    this.counters[name] = (this.counters[name] ?? 0) + by;
+  };
 
   readonly proposeRecord = (command: string): boolean => {
     const step = this.step({ kind: "propose", command });

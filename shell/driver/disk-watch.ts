@@ -9,42 +9,31 @@ export interface SlowWrite {
   readonly ms: number;
 }
 
-/**
- * Times the writes to the log, to tell a slow or hanging disk from a blocked event loop. Each
- * `awake` is the time of an `AwakeClock`.
- */
-export class DiskWatch {
-  readonly #electionTimeout: number;
-  /** When the write in flight began; null if there is none. */
-  #writingSince: { readonly now: number; readonly awake: number } | null = null;
+/** A moment by the driver's clock, and by its `AwakeClock`. */
+export interface Moment {
+  readonly now: number;
+  readonly awake: number;
+}
 
-  constructor(electionTimeout: number) {
-    this.#electionTimeout = electionTimeout;
-  }
+/** Tells a slow disk from a blocked event loop, for a write that took over an election timeout. */
+export function causeOfSlowWrite(began: Moment, ended: Moment, electionTimeout: number): SlowWrite {
+  const elapsed = ended.now - began.now;
+  const waited = ended.awake - began.awake;
+  const blocked = elapsed - waited;
+  // The awake clock also counts the beginning of each block.
+  const isDisk = waited > electionTimeout ? waited > blocked : blocked < elapsed / 10;
+  return isDisk ? { cause: "disk", ms: waited } : { cause: "event-loop", ms: blocked };
+}
 
-  writeBegins(now: number, awake: number): void {
-    this.#writingSince = { now, awake };
-  }
-
-  /** Returns null unless the write took too long. */
-  writeEnds(now: number, awake: number): SlowWrite | null {
-    const since = this.#writingSince ?? { now, awake };
-    this.#writingSince = null;
-    const elapsed = now - since.now;
-    const waited = awake - since.awake;
-    if (elapsed <= this.#electionTimeout) return null;
-    const blocked = elapsed - waited;
-    // The awake clock also counts the beginning of each block.
-    const isDisk = waited > this.#electionTimeout ? waited > blocked : blocked < elapsed / 10;
-    return isDisk ? { cause: "disk", ms: waited } : { cause: "event-loop", ms: blocked };
-  }
-
-  /** The message for a disk that hangs; null if it does not. */
-  hanging(awake: number): string | null {
-    const elapsed = this.#writingSince === null ? 0 : awake - this.#writingSince.awake;
-    if (elapsed <= HANGING * this.#electionTimeout) return null;
-    const what = `the disk has not finished a write for ${Math.floor(elapsed)} ms`;
-    const pool = "If the disk is sound, other work keeps Node's thread pool busy";
-    return `${what}: wait, or fix the disk and start the server again. ${pool}`;
-  }
+/** The message for a disk that hangs; null if it does not. `began` is null without a write. */
+export function whyHanging(
+  began: Moment | null,
+  awake: number,
+  electionTimeout: number,
+): string | null {
+  const elapsed = began === null ? 0 : awake - began.awake;
+  if (elapsed <= HANGING * electionTimeout) return null;
+  const what = `the disk has not finished a write for ${Math.floor(elapsed)} ms`;
+  const pool = "If the disk is sound, other work keeps Node's thread pool busy";
+  return `${what}: wait, or fix the disk and start the server again. ${pool}`;
 }

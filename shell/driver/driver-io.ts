@@ -122,8 +122,8 @@ export interface DriverOptions<S, R> {
   readonly maxQueued?: number;
   /** The limit for the commands of clients. The kernel's also has room for records. */
   readonly maxCommandChars: number;
-  /** Why no message to a peer can carry `command`; null if one can. */
-  readonly oversizeReason: (command: string) => string | null;
+  /** As in `Link`. */
+  readonly maxMessageBytes: number;
   readonly peerRegistry: PeerRegistry;
   readonly admission: Admission;
   readonly addresses: AddressBook;

@@ -19,6 +19,7 @@ import { Fitness } from "./fitness.ts";
 import { Health } from "./health.ts";
 import { Judge } from "./judge.ts";
 import { LastHeard } from "./last-heard.ts";
+import { oversizeReason } from "./message-sizes.ts";
 import type { RebuildHost } from "./rebuild.ts";
 import { Rebuild } from "./rebuild.ts";
 import { Removals } from "./removals.ts";
@@ -91,7 +92,6 @@ function commonOf<S, R>(
   admission.reportTo(permissions.learn);
   const core = new Core<S, R>({ ...options, ...hooks, config, permissions }, boot);
   const lastHeard = new LastHeard(timing, boot.now);
-  const counters: Record<string, number> = {};
   return {
     ...options,
     ...io,
@@ -99,18 +99,15 @@ function commonOf<S, R>(
     core,
     permissions,
     lastHeard,
-    counters,
     version: versionOf(options.machine),
     awake: new AwakeClock(timing, boot.now),
     announcements: new Announcements(() => core.config.id, io.log, onLeader),
-    count: (name: string, by = 1): void => {
-      counters[name] = (counters[name] ?? 0) + by;
-    },
+    count: core.count,
     hears: (peer: ServerId): boolean =>
       lastHeard.silentMs(peer, core.now) <= 2 * timing.electionTimeout,
     /** A server that leads alone sends no entry, so every command fits. */
     oversizeReason: (command: string): string | null => {
-      const reason = options.oversizeReason(command);
+      const reason = oversizeReason(command, options);
       const { role } = core.state;
       if (reason === null || role.kind !== "leader") return reason;
       return role.peers.some(({ id }) => id !== core.config.id) ? reason : null;

@@ -1,6 +1,8 @@
 /** What one entry does to a machine. `replica.ts` decides when, and whether the result stands. */
+import { types } from "node:util";
 import type { Entry, LogIndex, Term } from "../../kernel/index.ts";
 import { validateResult } from "../../state-machine/contract.ts";
+import { copyOfData } from "../../state-machine/data-copy.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import { noSessions } from "../../state-machine/server-sessions.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
@@ -36,6 +38,11 @@ export interface Restored<S> {
 export type Outcome<R> =
   | { readonly failure: null; readonly response: R }
   | { readonly failure: MachineFailed; readonly command: string };
+
+/** The copy that the full server gives to a program. Node can tell it which objects are proxies. */
+export function copyOfResponse<R>(response: R): R {
+  return copyOfData(response, types.isProxy);
+}
 
 export interface Step<S, R> {
   readonly at: Restored<S>;
@@ -112,6 +119,7 @@ export function commandOf(entry: Entry): string | null {
   const { payload } = entry;
   if (payload.kind !== "command") return null;
   const { command } = payload;
+  if (!isReserved(command)) return command;
   if (headerOf(entry) !== null) return withoutHeader(command);
   return recordOf(command) === null ? command : null;
 }

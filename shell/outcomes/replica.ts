@@ -13,6 +13,7 @@ import type { ErrorCode } from "../participation/codes.ts";
 import {
   applyEntry,
   commandOf,
+  copyOfResponse,
   failedStep,
   type Halt,
   inSession,
@@ -42,7 +43,6 @@ import {
   type Tried,
 } from "./replica-state.ts";
 import { rerun } from "./reruns.ts";
-import { copyOfResponse } from "./response-copy.ts";
 import {
   checkEntry,
   declaredIn,

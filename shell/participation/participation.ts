@@ -52,30 +52,33 @@ export function whyNot(state: Participation, activity: Activity): Diagnosis | nu
 /** The participation of one running server. Usually no reason holds, so each check begins there. */
 export class Permissions {
   #held = fullParticipation;
+  /** Whether any reason holds. */
+  isLimited = false;
 
   may(activity: Activity): boolean {
-    return this.#held.length === 0 || whyNot(this.#held, activity) === null;
+    return !this.isLimited || whyNot(this.#held, activity) === null;
   }
 
   whyNot(activity: Activity): Diagnosis | null {
-    return this.#held.length === 0 ? null : whyNot(this.#held, activity);
+    return this.isLimited ? whyNot(this.#held, activity) : null;
   }
 
   is(reason: Reason): boolean {
-    return this.#held.length > 0 && this.why(reason) !== null;
+    return this.isLimited && this.why(reason) !== null;
   }
 
   /** Null if `reason` does not hold. */
   why(reason: Reason): Diagnosis | null {
-    return this.#held.find((it) => it.reason === reason) ?? null;
+    return (this.isLimited && this.#held.find((it) => it.reason === reason)) || null;
   }
 
   /** Notes that `reason` holds, and why; or, with null, that it does not. */
   note(reason: Reason, why: Diagnosis | null): void {
-    if (why !== null || this.#held.length > 0) this.learn(factOf(reason, why));
+    if (why !== null || this.isLimited) this.learn(factOf(reason, why));
   }
 
   readonly learn = (fact: Fact): void => {
     this.#held = next(this.#held, fact);
+    this.isLimited = this.#held.length > 0;
   };
 }

@@ -12,30 +12,31 @@ import { CHUNK, MAX_SNAPSHOT_BYTES } from "../interfaces/snapshot-source.ts";
 const READ_FACTOR = 4;
 
 export class StateReaders {
-  #open: Reader[] = [];
+  /** The readers that may still need a state. */
+  open: Reader[] = [];
 
   /**
    * Returns `parts` as they are now, provided that `detach` has finished before the state changes.
    */
   pin(parts: Iterable<string>): Iterable<string> {
     const reader = new Reader(parts[Symbol.iterator]());
-    this.#open = [...this.#open.filter((it) => it.needsState), reader];
+    this.open = [...this.open.filter((it) => it.needsState), reader];
     return reader.parts();
   }
 
   /** Before a command of `chars` characters: copies parts for the readers that lag. */
   keepAhead(chars: number): void {
-    for (const reader of this.#open) {
+    for (const reader of this.open) {
       reader.owed += READ_FACTOR * chars;
       while (reader.needsState && reader.owed > CHUNK) reader.copyChunk();
     }
-    if (this.#open[0]?.needsState === false) this.#open.shift();
+    if (this.open[0]?.needsState === false) this.open.shift();
   }
 
   /** Copies unread parts while there is time. Returns whether nobody needs the state any more. */
   detach(hasTime: () => boolean): boolean {
-    for (let reader = this.#open[0]; reader !== undefined; reader = this.#open[0]) {
-      if (!reader.needsState) this.#open.shift();
+    for (let reader = this.open[0]; reader !== undefined; reader = this.open[0]) {
+      if (!reader.needsState) this.open.shift();
       else if (hasTime()) reader.copyChunk();
       else return false;
     }

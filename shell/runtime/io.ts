@@ -31,7 +31,7 @@ const sendsDone: Promise<void> = Promise.resolve();
 
 export function driverIoOf<S, R>(host: IoHost<S, R>): DriverIo {
   const { runtime, driver, store, link, stored, snapshotSize, log } = host;
-  const { lifetime, offer, whenDone, writes } = runtime;
+  const { lifetime, offer, whenDone, whenWritten, writes } = runtime;
   const transfer: Transfer = stored
     ? (message, reading) => stored.send(link, message, reading)
     : transferOfFile(store, link, lifetime.signal, ({ lastIndex }, error) => {
@@ -58,7 +58,7 @@ export function driverIoOf<S, R>(host: IoHost<S, R>): DriverIo {
         return { kind: "written" };
       };
       const work = isLeader ? sendsDone.then(() => store.write(write)) : store.write(write);
-      whenDone(work.then(written));
+      whenWritten(work, written);
     },
     saveSnapshot: (snapshot, parts, preamble) => {
       const made = new SnapshotEncoder(parts, preamble);

@@ -6,6 +6,7 @@
 import type { Configuration, ServerId, Snapshot } from "../../kernel/index.ts";
 import { latestConfiguration } from "../../kernel/index.ts";
 import { partOf } from "../../state-machine/data-copy.ts";
+import { oversizeReason } from "../driver/message-sizes.ts";
 import type { Subscription, Subscriptions } from "../driver/subscriptions.ts";
 import { Stopped } from "../interfaces/errors.ts";
 import type { SubscribeOptions } from "../interfaces/events.ts";
@@ -16,7 +17,7 @@ import type { Task } from "../interfaces/task.ts";
 import { mapped } from "../interfaces/task.ts";
 import type { HeapUse } from "../metrics/heap-watch.ts";
 import { metricsOf } from "../metrics/server-metrics.ts";
-import { copyOfResponse } from "../outcomes/response-copy.ts";
+import { copyOfResponse } from "../outcomes/apply-entry.ts";
 import type { Diagnosis } from "../participation/codes.ts";
 import { tagged } from "../participation/codes.ts";
 import { withNames } from "../participation/names.ts";
@@ -33,7 +34,6 @@ import { LeaderCalls } from "./forwarding.ts";
 import { readAcrossHandover } from "./handover.ts";
 import type { IoHost } from "./io.ts";
 import { announceMove, membershipOf } from "./membership.ts";
-import { oversizeReason } from "./message-sizes.ts";
 import { ServerSession } from "./session.ts";
 import { stepDown } from "./step-down.ts";
 

@@ -28,6 +28,7 @@ export class Runtime<S, R> {
   readonly #log: LogFunction;
   /** When the running timers ring, the earliest last. */
   #deadlines: readonly number[] = [];
+  #lastWrite: Promise<unknown> | undefined;
   #closing: Promise<unknown> | null = null;
 
   constructor(
@@ -72,14 +73,18 @@ export class Runtime<S, R> {
 
   readonly enqueue = (request: ServerRequest<S, R>): void => {
     const input = { kind: "request", request } as const;
-    const driver = this.#driver();
-    if (driver.hasStopped) driver.refuseAll([input]);
+    if (this.#closing !== null) this.#driver().refuseAll([input]);
     else this.offer(input);
   };
 
   /** Gives the driver the input that `work` leads to. A rejection stops the server. */
   readonly whenDone = (work: Promise<Input<S, R>>): void =>
     void this.lifetime.track(work.then(this.offer, this.fail));
+
+  /** As `whenDone`, for the one write to the log that is in flight. `written` gives its input. */
+  readonly whenWritten = (work: Promise<void>, written: () => Input<S, R>): void => {
+    this.#lastWrite = work.then(() => this.offer(written()), this.fail);
+  };
 
   /** Stops the server, and logs why. */
   readonly fail = (error: unknown): void => this.#stop(tagged(failureOf(error), "server-failed"));
@@ -102,7 +107,7 @@ export class Runtime<S, R> {
     } finally {
       this.#stopped.resolve(new Stopped(reason));
       this.inbox.deliverTo((inputs) => driver.refuseAll(inputs));
-      closed.resolve(Promise.all([this.lifetime.end(), this.#closeLink()]));
+      closed.resolve(Promise.all([this.lifetime.end(), this.#lastWrite, this.#closeLink()]));
     }
   }
 

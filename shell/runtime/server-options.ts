@@ -16,6 +16,7 @@ import { isStoredMachine, validateStoredMachine } from "../../state-machine/stor
 import { versionOf } from "../../state-machine/version.ts";
 import type { OnLeader } from "../driver/announcements.ts";
 import type { DriverOptions } from "../driver/driver-io.ts";
+import { fittedTo, withRoomForRecords } from "../driver/message-sizes.ts";
 import type { SnapshotPolicy } from "../driver/snapshot-policy.ts";
 import type { Link } from "../interfaces/link.ts";
 import type { LogFunction, Logger } from "../interfaces/log.ts";
@@ -25,7 +26,6 @@ import { isLaterId, RESERVED_TEXT } from "../participation/names.ts";
 import { snapshotTrialsOf } from "../replica/snapshot-trials.ts";
 import type { StoredReplica } from "../replica/stored-replica.ts";
 import { MAX_OPEN } from "./call-queue.ts";
-import { fittedTo, oversizeReason, withRoomForRecords } from "./message-sizes.ts";
 
 /**
  * What a server needs beside its storage and transport. For a machine without `snapshot`, `M` is
@@ -169,7 +169,7 @@ export function driverSettingsOf<S, R>(
   return {
     config: withRoomForRecords(config),
     maxCommandChars: config.maxCommandChars,
-    oversizeReason: (command: string) => oversizeReason(command, link),
+    maxMessageBytes: link.maxMessageBytes,
     machine: options.stateMachine,
     timing,
     snapshots: { ...snapshotDefaults, ...options.snapshots },

@@ -5,7 +5,7 @@ import type { ServerId } from "../../kernel/index.ts";
 import { LocalCluster } from "../../shell/embed/local-cluster.ts";
 import { OutcomeUnknown } from "../../shell/interfaces/errors.ts";
 import type { Logger } from "../../shell/interfaces/log.ts";
-import { copyOfResponse } from "../../shell/outcomes/response-copy.ts";
+import { copyOfResponse } from "../../shell/outcomes/apply-entry.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
 import { byValue } from "../../state-machine/snapshot-value.ts";
 import { textFormOf } from "../encoded-commands.ts";

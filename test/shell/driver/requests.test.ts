@@ -267,6 +267,7 @@ describe("a snapshot", () => {
     all.store();
     all.hear("append-entries-accepted", "n2", all.term, { matchIndex: 5 });
     all.hear("append-entries-accepted", "n3", all.term, { matchIndex: 5 });
+    all.cluster.input(all.n1, { kind: "wake" });
     expect(all.n1.saving?.snapshot.lastIndex).toBe(5);
     all.cluster.completeSnapshot(all.n1);
     expect(all.status().snapshotIndex).toBe(0);

@@ -9,7 +9,7 @@ export function standIns<S, R>(id: ServerId, state: S, index = 0) {
   const options = {
     ...identityOf<S, R>(server),
     maxCommandChars: 1 << 20,
-    oversizeReason: () => null,
+    maxMessageBytes: Infinity,
     sealer: null,
     switchedOff: [],
     subscriptions: new Subscriptions<S, R>({ index, state }, "immutable"),

@@ -11,7 +11,7 @@ function writing() {
   const nothing = async () => {};
   const runtime = new Runtime(() => driver, systemClock, nothing, nothing);
   const write = Promise.withResolvers<void>();
-  runtime.whenDone(write.promise.then(() => ({ kind: "written" })));
+  runtime.whenWritten(write.promise, () => ({ kind: "written" }));
   return { runtime, write };
 }
 

@@ -3,7 +3,7 @@ import { inspect } from "node:util";
 import { runInNewContext, runInThisContext } from "node:vm";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { LocalCluster } from "../../../shell/index.ts";
-import { copyOfResponse } from "../../../shell/outcomes/response-copy.ts";
+import { copyOfResponse } from "../../../shell/outcomes/apply-entry.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 
 interface Lock {

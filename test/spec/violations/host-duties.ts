@@ -364,8 +364,8 @@ export const HOST_DUTIES: readonly Duty[] = [
         "answers a read from the state before the last entries",
         [
           APPLIER,
-          "    this.#run(leadership);\n    this.#mend();",
-          "    const { state } = this.#at;\n    this.#run(leadership);\n    if (!this.#replica.isPaused) this.#host.core.serveReads(this.#replica.state, state);\n    this.#mend();",
+          "    this.#run(leadership);\n    if (hasUpkeep",
+          "    const { state } = this.#at;\n    this.#run(leadership);\n    if (!this.#replica.isPaused) this.#host.core.serveReads(this.#replica.state, state);\n    if (hasUpkeep",
         ],
         FULL_REPLAY,
       ),
@@ -373,8 +373,8 @@ export const HOST_DUTIES: readonly Duty[] = [
         "lets a read see the next command, which it then undoes",
         [
           APPLIER,
-          "if (!replica.isPaused && this.#serveState()) return this.#yieldTurn();",
-          "if (!replica.isPaused) this.#serveState();",
+          "if (!replica.isPaused && this.#serveState(true)) return this.#yieldTurn();",
+          "if (!replica.isPaused) this.#serveState(true);",
         ],
         ["shell/driver/dirty-reads.test.ts"],
       ),

@@ -19,6 +19,11 @@ function roomIn(maxMessageBytes: number): number {
   return maxMessageBytes - Math.min(ENVELOPE_BYTES, Math.floor(maxMessageBytes / 2));
 }
 
+/** A message can carry any command of so many characters. */
+export function charsThatFit({ maxMessageBytes }: Limited): number {
+  return roomIn(maxMessageBytes) / MAX_BYTES_PER_CHAR;
+}
+
 /** Why no message can carry `command`; null if one can. */
 export function oversizeReason(command: string, { maxMessageBytes }: Limited): string | null {
   const room = roomIn(maxMessageBytes);
