@@ -28,8 +28,8 @@ export interface Restored<S> {
    */
   readonly fields?: readonly string[] | undefined;
   /**
-   * If present, the commands after this index, up to `index`, have succeeded but had no verdict yet
-   * when this state was taken.
+   * If present, the commands after this index, up to `index`, have succeeded but had no outcome
+   * record yet when this state was taken.
    */
   readonly openAfter?: LogIndex | undefined;
 }
@@ -47,7 +47,7 @@ export function copyOfResponse<R>(response: R): R {
 export interface Step<S, R> {
   readonly at: Restored<S>;
   readonly outcome?: Outcome<R>;
-  /** The entry is a command that failed here, and no verdict has that failure. */
+  /** The entry is a command that failed here, and no outcome record has that failure. */
   readonly mark?: "unrecorded";
   /** The command has failed for lack of stack or memory. */
   readonly isExhausted?: boolean;

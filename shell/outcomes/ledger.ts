@@ -8,11 +8,11 @@ import type { ServerSessions } from "../../state-machine/server-sessions.ts";
 import { recordCommand, recordOf } from "../identity/record.ts";
 
 const FORMAT = 1;
-/** The format of a verdict on a `StrictRefusal`. */
+/** The format of an outcome record on a `StrictRefusal`. */
 const STRICT_FORMAT = 2;
 /** The format of the record `sessions`. */
 const SESSIONS_FORMAT = 3;
-/** The format of a verdict that uses up the number of a failed command. It is the latest one. */
+/** The latest format: of an outcome record that uses up the number of a failed command. */
 export const NUMBERS_FORMAT = 4;
 /** The version of the fields `judge` and `verdict`. A record without them may lack it. */
 const REVISION = 2;
@@ -24,7 +24,7 @@ const REVISION = 2;
 export interface Judge {
   /** A hash of the source text of the leader's `apply`. */
   readonly source: string;
-  /** The leader reveals a success at once. If false, it waits until its verdict is committed. */
+  /** The leader reveals a success at once. If false, it first commits the outcome record. */
   readonly isPrompt: boolean;
   /** All replicas run these commands with the margin of `stack-margin.ts`. */
   readonly hasStackMargin?: boolean;
@@ -50,20 +50,20 @@ export interface Failure {
 }
 
 /** A leader has applied the entries `upTo` an index, so no later leader decides any of them. */
-export interface Verdict {
-  /** Each command after this entry, up to `upTo`, has succeeded unless a verdict says it failed. */
+export interface OutcomeRecord {
+  /** Each command after this entry, up to `upTo`, has succeeded unless a record says it failed. */
   readonly after: LogIndex;
   readonly upTo: LogIndex;
   /** How the command at `upTo` has failed; absent if it has not. */
   readonly failure?: Failure | undefined;
-  /** The verdict decides commands that an earlier leader has left open. */
+  /** The outcome record decides commands that an earlier leader has left open. */
   readonly isInherited?: boolean | undefined;
   /**
    * The leader found the commands up to `after` already applied on its disk, which keeps only
    * successes. So those of them that are still open have succeeded.
    */
   readonly hasKept?: boolean | undefined;
-  /** The leader is stopping. It reveals no further success of its term without a verdict. */
+  /** The leader is stopping. It reveals no further success of its term without a record. */
   readonly isLast?: boolean | undefined;
 }
 
@@ -89,8 +89,8 @@ export type LedgerRecord =
   | { readonly kind: "sessions" }
   /** Only read: in a rehearsed term, stands in the place of a command at which the leader threw. */
   | { readonly kind: "failure"; readonly command: string; readonly message: string }
-  /** Carries a verdict. A stored one may lack it, and then means nothing. */
-  | { readonly kind: "checkpoint"; readonly verdict?: Verdict };
+  /** `verdict` is the stored name of the outcome record. Without one, the entry means nothing. */
+  | { readonly kind: "checkpoint"; readonly verdict?: OutcomeRecord };
 
 /** What the records up to some entry have fixed. It is part of the replicated state. */
 export interface Ledger extends Omit<Opening, "kind"> {
@@ -161,14 +161,14 @@ export function ledgerRecordOf({ index, payload }: Entry): LedgerRecord | "unkno
   const { format, revision = REVISION, kind, command, message, verdict } = fields;
   const isKnown =
     kind === "sessions" ||
-    (kind === "checkpoint" && (verdict === undefined || isVerdict(verdict, index))) ||
+    (kind === "checkpoint" && (verdict === undefined || isOutcomeRecord(verdict, index))) ||
     (kind === "opening" && hasRules(found)) ||
     (kind === "failure" && typeof command === "string" && typeof message === "string");
   const record = found as LedgerRecord;
   return isKnown && format === formatOf(record) && revision === REVISION ? record : "unknown";
 }
 
-export function verdictOf(entry: Entry): Verdict | undefined {
+export function outcomeRecordOf(entry: Entry): OutcomeRecord | undefined {
   const record = ledgerRecordOf(entry);
   return record !== "unknown" && record?.kind === "checkpoint" ? record.verdict : undefined;
 }
@@ -189,8 +189,8 @@ function isJudge(value: unknown): boolean {
   return typeof source === "string" && typeof isPrompt === "boolean";
 }
 
-function isVerdict(value: unknown, index: LogIndex): boolean {
-  const { after, upTo, failure } = Object(value) as Verdict;
+function isOutcomeRecord(value: unknown, index: LogIndex): boolean {
+  const { after, upTo, failure } = Object(value) as OutcomeRecord;
   if (!isCount(after) || !isCount(upTo) || after > upTo || upTo >= index) return false;
   return failure === undefined || typeof Object(failure).message === "string";
 }

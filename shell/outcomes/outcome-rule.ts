@@ -3,23 +3,24 @@
  * one server and failing on another. Machines get only committed commands.
  *
  * 1. The leader is the *judge*. It applies a command first, and reveals a success at once.
- * 2. If a command throws, the judge reveals nothing more until a verdict with that failure is
- *    committed. A machine in memory runs the later commands meanwhile, so that their failures
+ * 2. If a command throws, the judge reveals nothing more until an outcome record with that failure
+ *    is committed. A machine in memory runs the later commands meanwhile, so that their failures
  *    share that commit.
- * 3. Any other replica waits until a notice or a verdict has settled the command. It stops if its
- *    machine throws at a command that is settled as a success.
+ * 3. Any other replica waits until a notice or an outcome record has settled the command. It stops
+ *    if its machine throws at a command that is settled as a success.
  * 4. A new leader decides the commands that are still open. If it throws where its predecessor did
  *    not, it may revoke a success that a client has seen. So while the members differ in the text
- *    of `apply`, a success waits for its verdict. That text is only a hint, and stops no server.
+ *    of `apply`, a success waits for its outcome record. That text is only a hint, and stops no
+ *    server.
  * 5. A machine on disk keeps a success through a crash. A judge that finds open commands on its
- *    disk says so in a verdict, so that no replica fails them.
+ *    disk says so in an outcome record, so that no replica fails them.
  *
  * `test/shell/outcomes/model.ts` model-checks the rule.
  */
 import type { LogIndex, Term } from "../../kernel/index.ts";
 import type { Halt, Restored, Step } from "./apply-entry.ts";
+import { type KnownOutcomes, rangeOf } from "./known-outcomes.ts";
 import { isRehearsedIn, judgeIn, type Ledger } from "./ledger.ts";
-import { rangeOf, type Verdicts } from "./verdicts.ts";
 
 /** What a server knows of the leader of its current `term`. */
 export interface Leadership {
@@ -31,7 +32,7 @@ export interface Leadership {
 
 /** What the rule reads of a replica. */
 export interface Knowledge {
-  readonly verdicts: Verdicts;
+  readonly outcomes: KnownOutcomes;
   /**
    * The term of the snapshot from which the replica began, if that snapshot may have lost the
    * term's judge. A ledger without a judge then does not show that the term has none.
@@ -52,7 +53,7 @@ export type Standing = "succeeded" | "failed" | "open" | "unjudged";
 export type Ruling =
   /** Its outcome is final, and may be revealed. */
   | "stands"
-  /** This server must commit a verdict on it. */
+  /** This server must commit an outcome record on it. */
   | "record"
   | "wait"
   /** It has succeeded here, but its failure is committed. */
@@ -61,19 +62,20 @@ export type Ruling =
 
 /**
  * Whether this server may decide outcomes now. It must lead, and have read a committed entry of its
- * own term: only then does it know all verdicts of its predecessors, and cannot contradict one.
+ * own term: only then does it know all outcome records of its predecessors, and cannot contradict
+ * one.
  */
-export function isJudge({ verdicts }: Knowledge, leadership: Leadership): boolean {
-  return leadership.isOwn && verdicts.term === leadership.term;
+export function isJudge({ outcomes }: Knowledge, leadership: Leadership): boolean {
+  return leadership.isOwn && outcomes.term === leadership.term;
 }
 
 export function standingOf(own: Knowledge, leadership: Leadership, place: Place): Standing {
   const { index, term, ledger } = place;
-  const { verdicts } = own;
+  const { outcomes } = own;
   if (isRehearsedIn(ledger, term)) return "succeeded";
-  if (verdicts.failures[index] !== undefined) return "failed";
-  if (rangeOf(verdicts, index) !== undefined) return "succeeded";
-  if (index <= verdicts.closedUpTo) return "unjudged";
+  if (outcomes.failures[index] !== undefined) return "failed";
+  if (rangeOf(outcomes, index) !== undefined) return "succeeded";
+  if (index <= outcomes.closedUpTo) return "unjudged";
   if (judgeIn(ledger, term) !== undefined) return "open";
   if (term !== own.unknownTerm) return "unjudged";
   return isJudge(own, leadership) && index <= leadership.appliedByPeers ? "unjudged" : "open";
@@ -98,26 +100,26 @@ export function rulingOn(
   if (standing === "open") return undecided;
   if (!step.isExhausted) return "stands";
   // The command has exhausted the stack or memory here, which it need not do elsewhere. So halt if
-  // another server is past it. A follower that expects a verdict does not go by its peers'
-  // progress: they may have had a verdict with this failure that is still on its way here.
+  // another server is past it. A follower that expects an outcome record does not go by its peers'
+  // progress: they may have had an outcome record with this failure that is still on its way here.
   const passed = undecided === "wait" ? 0 : leadership.appliedByPeers;
-  const isPassed = at.index <= Math.max(own.verdicts.closedUpTo, passed);
+  const isPassed = at.index <= Math.max(own.outcomes.closedUpTo, passed);
   return isPassed ? haltAt(own, step, "another server has applied that command") : undecided;
 }
 
-/** Whether the command's own leader reveals its success without a verdict. */
-export function isPrompt({ verdicts }: Knowledge, { term, ledger }: Place): boolean {
-  return judgeIn(ledger, term)?.isPrompt === true && !verdicts.endedTerms.includes(term);
+/** Whether the command's own leader reveals its success without an outcome record. */
+export function isPrompt({ outcomes }: Knowledge, { term, ledger }: Place): boolean {
+  return judgeIn(ledger, term)?.isPrompt === true && !outcomes.endedTerms.includes(term);
 }
 
-function haltAt({ verdicts }: Knowledge, step: Step<unknown, unknown>, but: string): Halt {
+function haltAt({ outcomes }: Knowledge, step: Step<unknown, unknown>, but: string): Halt {
   const { at, outcome, isExhausted } = step;
   const what = `${outcome?.failure?.message}, but ${but}`;
-  const code = decidingCode(verdicts, at);
+  const code = decidingCode(outcomes, at);
   return { what, needs: isExhausted ? `more memory or \`node --stack-size\`, and ${code}` : code };
 }
 
-function decidingCode({ inherited }: Verdicts, at: Place): string {
+function decidingCode({ inherited }: KnownOutcomes, at: Place): string {
   const heir = inherited.find(({ after, upTo }) => after < at.index && at.index <= upTo);
   if (!heir?.isKept) return codeOf(at.ledger, heir?.term ?? at.term);
   // A disk does not say which of the leaders before has tried a command.

@@ -5,12 +5,12 @@ import { seemsLossless } from "../../state-machine/snapshot-check.ts";
 import { innermostApply, sourceOf } from "../../state-machine/source.ts";
 import { checksumOf } from "../interfaces/checksum.ts";
 import type { Restored, Step } from "./apply-entry.ts";
-import { judgeIn, verdictOf } from "./ledger.ts";
+import { noOutcomes } from "./known-outcomes.ts";
+import { judgeIn, outcomeRecordOf } from "./ledger.ts";
 import { unknownTermAt } from "./older-openings.ts";
 import type { Knowledge } from "./outcome-rule.ts";
 import { noReruns, type Reruns } from "./reruns.ts";
 import type { SessionSettings } from "./session-check.ts";
-import { noVerdicts } from "./verdicts.ts";
 
 /**
  * What trying a command does to the previous state. `immutable`: nothing. `in-place`: it may change
@@ -65,13 +65,19 @@ export interface ReplicaState<S, R> extends Knowledge {
   held: Tried<S, R>[];
   /** The commands after this entry, up to `at`, have the outcomes that a judge gave them. */
   judgedAfter: LogIndex;
-  /** The commands after this entry, up to `at`, have succeeded here unless a verdict said no. */
+  /**
+   * The commands after this entry, up to `at`, have succeeded here unless an outcome record said
+   * no.
+   */
   succeededAfter: LogIndex;
-  /** The last command that has failed here without a verdict, since this replica began; else 0. */
+  /**
+   * The last command that has failed here without an outcome record, since this replica began; else
+   * 0.
+   */
   failedAlone: LogIndex;
   /** The last entry up to `at` that may be a command. */
   lastCommand: LogIndex;
-  /** The last verdict that this server has appended. */
+  /** The last outcome record that this server has appended. */
   recorded: { readonly term: Term; readonly upTo: LogIndex };
   /** What a machine on disk had applied at the start. */
   resumed: Resumed | null;
@@ -82,7 +88,8 @@ export interface ReplicaState<S, R> extends Knowledge {
    */
   needsRebuild: boolean;
   /**
-   * Why the replica applies no more entries; null if it does. A later verdict may end this halt.
+   * Why the replica applies no more entries; null if it does. A later outcome record may end this
+   * halt.
    */
   halt: string | null;
   /** Like `halt`, but only a restart or an installed snapshot ends it. */
@@ -104,7 +111,7 @@ export function replicaStateAt<S, R>(
 ): ReplicaState<S, R> {
   const { index, term, ledger } = at;
   return {
-    verdicts: noVerdicts(index, term, judgeIn(ledger, term)),
+    outcomes: noOutcomes(index, term, judgeIn(ledger, term)),
     unknownTerm: unknownTermAt(at),
     at,
     held: [],
@@ -124,8 +131,8 @@ export function replicaStateAt<S, R>(
 
 /**
  * Sets up `state` at the start of a machine on disk that stores only the indexes of successes. Such
- * a disk keeps the commands that server `id` had applied before their verdict, and so is evidence
- * that they succeeded. `log` is the log that the server has stored.
+ * a disk keeps the commands that server `id` had applied before their outcome record, and so is
+ * evidence that they succeeded. `log` is the log that the server has stored.
  */
 export function resumeStored<S, R>(
   state: ReplicaState<S, R>,
@@ -139,11 +146,11 @@ export function resumeStored<S, R>(
   const failed: LogIndex[] = [];
   let isPrompt = judge.isPrompt;
   for (const entry of log) {
-    const verdict = verdictOf(entry);
-    if (verdict?.isLast && entry.term === term) isPrompt = false;
-    if (!verdict?.failure || verdict.upTo > index) continue;
-    failed.push(verdict.upTo);
-    state.verdicts.lastNeeded = Math.max(index, entry.index);
+    const record = outcomeRecordOf(entry);
+    if (record?.isLast && entry.term === term) isPrompt = false;
+    if (!record?.failure || record.upTo > index) continue;
+    failed.push(record.upTo);
+    state.outcomes.lastNeeded = Math.max(index, entry.index);
   }
   state.resumed = { after, upTo: index, term, failed };
   // Only a server that led the last term of its log knows that it has judged these commands itself.

@@ -21,7 +21,14 @@ import {
   type Restored,
   type Step,
 } from "./apply-entry.ts";
-import { judgeIn, ledgerRecordOf, type Verdict, verdictOf } from "./ledger.ts";
+import {
+  forgetBefore,
+  type RecordedFailure,
+  rangeOf,
+  readEntry,
+  readNotice,
+} from "./known-outcomes.ts";
+import { judgeIn, ledgerRecordOf, type OutcomeRecord, outcomeRecordOf } from "./ledger.ts";
 import {
   afterRehearsedFailure,
   responseRuleOfFailure,
@@ -52,7 +59,6 @@ import {
 } from "./session-check.ts";
 import { withStrictness } from "./strictness.ts";
 import { withUsedNumber } from "./used-numbers.ts";
-import { forgetBefore, type RecordedFailure, rangeOf, readEntry, readNotice } from "./verdicts.ts";
 
 /**
  * The advice for a replica that halts again with the right code. No code helps if its snapshot has
@@ -63,8 +69,8 @@ const OTHER_STATE =
   "if all do, restore a backup that `backupDirectory` makes with `skipThrowing`";
 
 /**
- * Why a judge appends verdicts. `paused`: it cannot go on without them. `periodic`: also to record
- * the successes that have none yet. `last`: it is stopping.
+ * Why a judge appends outcome records. `paused`: it cannot go on without them. `periodic`: also to
+ * record the successes that have none yet. `last`: it is stopping.
  */
 export type Occasion = "paused" | "periodic" | "last";
 
@@ -94,8 +100,8 @@ export class Replica<S, R> {
   }
 
   /**
-   * The state after the last command that has succeeded here and still waits for its verdict. If
-   * there is no such command, this is `at`.
+   * The state after the last command that has succeeded here and still waits for its outcome
+   * record. If there is no such command, this is `at`.
    */
   get reached(): Restored<S> {
     const { at, held } = this.state;
@@ -123,23 +129,23 @@ export class Replica<S, R> {
 
   /** The range of commands whose outcomes this replica has from a judge, to tell its peers. */
   get notice(): Notice {
-    const { at, judgedAfter, verdicts } = this.state;
-    const after = rangeOf(verdicts, judgedAfter)?.after ?? judgedAfter;
-    return { after, upTo: at.index, needs: verdicts.lastNeeded };
+    const { at, judgedAfter, outcomes } = this.state;
+    const after = rangeOf(outcomes, judgedAfter)?.after ?? judgedAfter;
+    return { after, upTo: at.index, needs: outcomes.lastNeeded };
   }
 
   committed(entry: Entry): void {
-    const { verdicts, at, judgedAfter, held } = this.state;
+    const { outcomes, at, judgedAfter, held } = this.state;
     const { doubtAt } = this.#sessions;
     checkEntry(this.#sessions, this.settings, entry);
     if (held[0]?.entry.index === doubtAt && held[0].step.halt && this.#sessions.doubtAt > doubtAt) {
       this.state.held = [];
       this.state.halt = null;
     }
-    const verdict = readEntry(verdicts, entry);
-    if (verdict === undefined) return;
-    forgetBefore(verdicts, judgedAfter, at.term);
-    if (verdict.failure && verdict.upTo <= at.index) this.#failedEarlier(verdict.upTo, entry.term);
+    const record = readEntry(outcomes, entry);
+    if (record === undefined) return;
+    forgetBefore(outcomes, judgedAfter, at.term);
+    if (record.failure && record.upTo <= at.index) this.#failedEarlier(record.upTo, entry.term);
   }
 
   /**
@@ -154,7 +160,7 @@ export class Replica<S, R> {
   }
 
   noticed(notice: Notice): void {
-    readNotice(this.state.verdicts, notice);
+    readNotice(this.state.outcomes, notice);
   }
 
   /** Whether the entry `next` may run now. */
@@ -233,8 +239,9 @@ export class Replica<S, R> {
   }
 
   /**
-   * Accepts as a failure the throw at which this replica waits or has halted, without a verdict.
-   * Only the making of a backup may do that: a running server would diverge from the others.
+   * Accepts as a failure the throw at which this replica waits or has halted, without an outcome
+   * record. Only the making of a backup may do that: a running server would diverge from the
+   * others.
    */
   releaseFailure(): Tried<S, R> | null {
     const first = this.state.held[0];
@@ -243,55 +250,55 @@ export class Replica<S, R> {
     return this.#passUnjudged(first);
   }
 
-  /** The verdicts that this server must append now, in this order. */
-  dueVerdicts(leadership: Leadership, occasion: Occasion): readonly Verdict[] {
+  /** The outcome records that this server must append now, in this order. */
+  dueRecords(leadership: Leadership, occasion: Occasion): readonly OutcomeRecord[] {
     const { state } = this;
     if (!isJudge(state, leadership) || state.contradiction !== null) return [];
-    const { recorded, verdicts, failedAlone } = state;
-    if (occasion === "last" && verdicts.endedTerms.includes(leadership.term)) return [];
+    const { recorded, outcomes, failedAlone } = state;
+    if (occasion === "last" && outcomes.endedTerms.includes(leadership.term)) return [];
     const isOfTerm = recorded.term === leadership.term;
-    const covered = Math.max(verdicts.closedUpTo, isOfTerm ? recorded.upTo : 0);
+    const covered = Math.max(outcomes.closedUpTo, isOfTerm ? recorded.upTo : 0);
     const hasKept = this.settings.storesOnlySuccesses && failedAlone <= covered;
-    return this.#verdictsAfter(covered, leadership, occasion).map((it) =>
+    return this.#recordsAfter(covered, leadership, occasion).map((it) =>
       hasKept && it.after > covered ? { ...it, hasKept } : it,
     );
   }
 
-  #verdictsAfter(covered: LogIndex, leadership: Leadership, occasion: Occasion): Verdict[] {
+  #recordsAfter(covered: LogIndex, leadership: Leadership, occasion: Occasion): OutcomeRecord[] {
     const { at, held, lastCommand, halt, resumed, judgedAfter, succeededAfter } = this.state;
     // This server may have led an earlier term until it restarted. The successes of that term,
-    // which its disk has kept, may still lack a verdict.
+    // which its disk has kept, may still lack an outcome record.
     const hasOwn = judgedAfter === resumed?.upTo && Math.max(covered, succeededAfter) < judgedAfter;
     const after = hasOwn ? succeededAfter : this.notice.after;
     if (occasion === "last") return [{ after, upTo: at.index, isLast: true }];
     // Record those successes apart from the inherited commands. A replica that halts at one of them
     // then names the code of the earlier term, which is the code that it needs.
     if (hasOwn) return [{ after, upTo: at.index }];
-    const needsVerdict = ({ step }: Tried<S, R>): boolean =>
+    const needsRecord = ({ step }: Tried<S, R>): boolean =>
       step.outcome !== undefined && rulingOn(this.state, leadership, step) === "record";
-    const open = covered <= at.index && halt === null ? held.filter(needsVerdict) : [];
+    const open = covered <= at.index && halt === null ? held.filter(needsRecord) : [];
     if (open.length === 0) {
       return occasion === "periodic" && lastCommand > covered ? [{ after, upTo: at.index }] : [];
     }
     const isInherited = held[0]?.entry.term !== leadership.term || undefined;
-    // A verdict covers the successes before its entry, but only one failure.
+    // An outcome record covers the successes before its entry, but only one failure.
     return open.flatMap(({ step }, position) => {
       const { outcome, isExhausted = false, isStrict, usesNumber } = step;
-      const verdict = { after, upTo: step.at.index, isInherited };
-      if (!outcome?.failure) return position === open.length - 1 ? verdict : [];
+      const record = { after, upTo: step.at.index, isInherited };
+      if (!outcome?.failure) return position === open.length - 1 ? record : [];
       const { message } = outcome.failure;
-      return { ...verdict, failure: { message, isExhausted, isStrict, usesNumber } };
+      return { ...record, failure: { message, isExhausted, isStrict, usesNumber } };
     });
   }
 
-  /** This server has appended `verdict` as the leader of `term`. */
-  appended({ upTo, isLast }: Verdict, term: Term): void {
-    const { recorded, verdicts } = this.state;
+  /** This server has appended this record as the leader of `term`. */
+  appended({ upTo, isLast }: OutcomeRecord, term: Term): void {
+    const { recorded, outcomes } = this.state;
     this.state.recorded = {
       term,
       upTo: Math.max(upTo, recorded.term === term ? recorded.upTo : 0),
     };
-    if (isLast) verdicts.endedTerms = [...verdicts.endedTerms, term];
+    if (isLast) outcomes.endedTerms = [...outcomes.endedTerms, term];
   }
 
   /** Continues from an installed snapshot. That also ends a halt. */
@@ -345,7 +352,7 @@ export class Replica<S, R> {
 
   /**
    * Whether `entry` may run while earlier entries are still held. A judge runs ahead like this so
-   * that the verdicts on many commands share one commit.
+   * that the outcome records on many commands share one commit.
    */
   #joinsHeld(entry: Entry, standing: Standing | null, leadership: Leadership): boolean {
     const { held, recorded, at, halt } = this.state;
@@ -357,7 +364,7 @@ export class Replica<S, R> {
     if (halt !== null || (outcome?.failure && mustPause)) return false;
     if (recorded.term === leadership.term && recorded.upTo > at.index) return false;
     if (standing !== null) return standing === "open";
-    return ledgerRecordOf(entry) === null || verdictOf(entry) !== undefined;
+    return ledgerRecordOf(entry) === null || outcomeRecordOf(entry) !== undefined;
   }
 
   #apply(before: Restored<S>, entry: Entry): Step<S, R> {
@@ -370,13 +377,13 @@ export class Replica<S, R> {
   }
 
   /**
-   * A failed `step` after its session has used up its number, if the verdict says so. A judge does
-   * that for a command that `isNew` to its session, and at once, because a retry may come next. But
-   * a disk could not take it back, and so waits for the verdict.
+   * A failed `step` after its session has used up its number, if the outcome record says so. A
+   * judge does that for a command that `isNew` to its session, and at once, because a retry may
+   * come next. But a disk could not take it back, and so waits for the outcome record.
    */
   #usingNumber(step: Step<S, R>, standing: Standing | null, isNew: boolean): Step<S, R> {
-    const { verdicts, needsRebuild } = this.state;
-    const isRecorded = standing === "failed" && verdicts.failures[step.at.index]?.usesNumber;
+    const { outcomes, needsRebuild } = this.state;
+    const isRecorded = standing === "failed" && outcomes.failures[step.at.index]?.usesNumber;
     const isJudged = standing === "open" && isNew;
     if (needsRebuild || !(isRecorded || isJudged)) return step;
     if (isJudged && this.settings.kind === "stored") return { ...step, usesNumber: true };
@@ -388,7 +395,7 @@ export class Replica<S, R> {
     // The log has this command as a failure, so its session has not skipped it.
     const at = inSession({ ...before, index: entry.index, term: entry.term }, entry) as Restored<S>;
     const command = commandOf(entry) as string;
-    const { message, isExhausted, term } = state.verdicts.failures[at.index] as RecordedFailure;
+    const { message, isExhausted, term } = state.outcomes.failures[at.index] as RecordedFailure;
     if (this.settings.kind !== "in-place" || isExhausted) return failedStep(at, command, message);
     const rule = responseRuleOfFailure(judgeIn(at.ledger, at.term), message);
     const after = withResponseRule(rule, () => this.#rerun(at, command));
@@ -413,12 +420,12 @@ export class Replica<S, R> {
 
   #passFailure(tried: Tried<S, R>, command: string): Tried<S, R> | null {
     const { entry, step, isKnownFailure } = tried;
-    const { failures } = this.state.verdicts;
+    const { failures } = this.state.outcomes;
     const { message, isExhausted, usesNumber } = failures[entry.index] as RecordedFailure;
     const isUnrepeatable = !isKnownFailure && (isExhausted || step.isExhausted);
     if (isUnrepeatable && this.settings.kind === "in-place") return this.#undo();
     if (!isKnownFailure && (usesNumber || step.usesNumber)) {
-      // The entry is tried again, unless the session has stored just what the verdict says.
+      // The entry is tried again, unless the session has stored just what the outcome record says.
       if (this.settings.kind === "stored" && step.outcome?.failure) return this.#dropHeld();
       const isSame = usesNumber && step.usesNumber && step.outcome?.failure?.message === message;
       if (!isSame) return this.#undo();
@@ -462,8 +469,8 @@ export class Replica<S, R> {
 
   /** The leader of `term` has recorded the failure of a command that this replica is past. */
   #failedEarlier(index: LogIndex, term: Term): void {
-    const { verdicts, resumed, succeededAfter } = this.state;
-    delete verdicts.failures[index];
+    const { outcomes, resumed, succeededAfter } = this.state;
+    delete outcomes.failures[index];
     if (resumed?.failed.includes(index)) return;
     if (index > succeededAfter) return void this.#contradict(index);
     if (resumed === null || term <= resumed.term) return;

@@ -1,7 +1,8 @@
 /**
  * The strict rules refuse more SQL whose result may differ between servers. They hold only after an
  * opening with `judge.isStrict`, so that a log without one is replayed as it first ran. Only a
- * judge refuses a command by them, and its verdict keeps the other replicas from applying it.
+ * judge refuses a command by them, and its outcome record keeps the other replicas from applying
+ * it.
  */
 
 /**

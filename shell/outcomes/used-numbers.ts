@@ -1,7 +1,8 @@
 /**
- * A command of `withSessions` that has failed uses up its number, if its verdict says so. A server
- * of 0.10.0 would run the retry, and so halts at such a verdict. A leader therefore writes one only
- * under an opening with `judge.usesUpNumbers`, for which all members must know this rule.
+ * A command of `withSessions` that has failed uses up its number, if its outcome record says so. A
+ * server of 0.10.0 would run the retry, and so halts at such an outcome record. A leader therefore
+ * writes one only under an opening with `judge.usesUpNumbers`, for which all members must know this
+ * rule.
  */
 import type { StateMachine } from "../../state-machine/index.ts";
 import { keptFailure, withReportedFailure } from "../../state-machine/session-failures.ts";

@@ -89,8 +89,8 @@ export function replayLog<S, R>(
 
 /**
  * Applies `entries` up to `end`, and yields now and then. The entries after `end` are only read,
- * because they may hold verdicts on earlier commands. Returns the reason, as a text, if the machine
- * cannot follow the log.
+ * because they may hold outcome records on earlier commands. Returns the reason, as a text, if the
+ * machine cannot follow the log.
  */
 export function* replaying<S, R>(
   plan: ReplayPlan<S, R>,
@@ -104,7 +104,7 @@ export function* replaying<S, R>(
   const rest = entries.filter(({ index }) => index > from.index);
   for (const entry of rest) replica.committed(entry);
   // A replay has no leader to decide the commands that are still open, so its own results stand.
-  replica.state.verdicts.closedUpTo = end;
+  replica.state.outcomes.closedUpTo = end;
   const nobody = { term: 0, isOwn: false, appliedByPeers: 0 };
   const counts: Counts = { commands: 0, failures: [], recorded: 0 };
   const { check } = plan;

@@ -12,7 +12,7 @@ import { inheritSource } from "../../state-machine/source.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Status } from "../interfaces/status.ts";
 import { applyEntry, haltText, type Restored } from "../outcomes/apply-entry.ts";
-import { emptyLedger, type Ledger, verdictOf } from "../outcomes/ledger.ts";
+import { emptyLedger, type Ledger, outcomeRecordOf } from "../outcomes/ledger.ts";
 import { CodedError } from "../participation/codes.ts";
 import { assertVersion, type ImageInfo, preambleOf, splitPreamble } from "./snapshot-contents.ts";
 
@@ -110,7 +110,9 @@ export class StoredReplica<V, R> {
     }
     // A database that was written without the rules of `strictness.ts` may have a refused command.
     // A command that has used up its number has stored its index, although it has failed.
-    const failure = entries.map(verdictOf).find((it) => it?.upTo === index && it.failure)?.failure;
+    const failure = entries
+      .map(outcomeRecordOf)
+      .find((it) => it?.upTo === index && it.failure)?.failure;
     if (failure?.isStrict && !failure.usesNumber) {
       const what = `entry ${index} has succeeded here, but a later leader has recorded its failure`;
       throw new CodedError("revoked-success", `${what}: its SQL is refused; replace this server`);

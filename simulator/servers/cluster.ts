@@ -128,8 +128,8 @@ export abstract class Cluster {
 
   /**
    * The manual's limit: without a new `version`, a successor that throws at an open command revokes
-   * a success. So the earlier release does not throw at a command that is left without a verdict,
-   * if the later one may have answered it or has it on a disk.
+   * a success. So the earlier release does not throw at a command that is left without an outcome
+   * record, if the later one may have answered it or has it on a disk.
    */
   #throwsAt(index: LogIndex, isEarlier: boolean): boolean {
     if (!isEarlier) {

@@ -1,7 +1,7 @@
 /** What the kernels of one cluster have committed, and who has led. No shell is asked. */
 import type { Configuration, Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
 import { recordOf } from "../../shell/identity/record.ts";
-import { type Judge, ledgerRecordOf, verdictOf } from "../../shell/outcomes/ledger.ts";
+import { type Judge, ledgerRecordOf, outcomeRecordOf } from "../../shell/outcomes/ledger.ts";
 import { nameOf } from "../../shell/participation/names.ts";
 import { type Call, callOf, sentOf } from "./envelope.ts";
 import type { Stage } from "./stage.ts";
@@ -61,13 +61,13 @@ export class CommittedLog {
     return this.configurations.findLast((it) => it.index <= index)?.members as Configuration;
   }
 
-  /** The judge of a command whose term has ended without a verdict on it. */
+  /** The judge of a command whose term has ended without an outcome record on it. */
   judgeOfAbandoned(index: LogIndex): Judge | undefined {
     const { term } = this.at(index) ?? {};
     if (term === this.#entries.at(-1)?.term) return undefined;
     let judge: Judge | undefined;
     for (const entry of this.#entries) {
-      if ((verdictOf(entry)?.upTo ?? 0) >= index) return undefined;
+      if ((outcomeRecordOf(entry)?.upTo ?? 0) >= index) return undefined;
       const record = entry.term === term && entry.index < index ? ledgerRecordOf(entry) : null;
       if (record !== "unknown" && record?.kind === "opening") judge = record.judge;
     }

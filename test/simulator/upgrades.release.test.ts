@@ -167,13 +167,13 @@ describe("replicas of a machine that throws", () => {
     }
   });
 
-  it("stop if a leader's verdict leaves out the failure", () => {
-    const { dueVerdicts } = Replica.prototype;
-    vi.spyOn(Replica.prototype, "dueVerdicts").mockImplementation(function (
+  it("stop if a leader's outcome record leaves out the failure", () => {
+    const { dueRecords } = Replica.prototype;
+    vi.spyOn(Replica.prototype, "dueRecords").mockImplementation(function (
       this: Replica<unknown, unknown>,
       ...given
     ) {
-      return dueVerdicts.apply(this, given).map((it) => ({ ...it, failure: undefined }));
+      return dueRecords.apply(this, given).map((it) => ({ ...it, failure: undefined }));
     });
     const { report } = failureOf(first, { ...options, seed: 1, length: 4, faults: [] });
     expect(report).toMatch(/^Servers Run.*the log has that command as a success/);

@@ -18,8 +18,8 @@ type Edit = readonly [file: string, from: string, to: string];
 export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
   "failures-settled": [
     "shell/outcomes/replica.ts",
-    "...verdict, failure: {",
-    "...verdict, unread: {",
+    "...record, failure: {",
+    "...record, unread: {",
   ],
   "failures-unrecorded": ["shell/replica/recorder.ts", "judge: { source,", "unread: { source,"],
   "version-ignored": [

@@ -73,7 +73,7 @@ function leaderOfTwo() {
   return { give, allStored, readsConfirmed };
 }
 
-it("a read that has waited for the verdict on a failure does not see the next command", () => {
+it("a read that has waited for the outcome record on a failure does not see the next command", () => {
   const { give, allStored, readsConfirmed } = leaderOfTwo();
   const [failed, states]: [string[], Till[]] = [[], []];
   const asking = (request: ServerRequest<Till, number>) => ({ kind: "request", request }) as const;
@@ -84,7 +84,7 @@ it("a read that has waited for the verdict on a failure does not see the next co
       answer: (outcome) => failed.push(Object(outcome).error._tag),
     });
   give(proposal("bad"));
-  // A command that comes in the turn of a failure is appended just after the verdict on it.
+  // A command that comes in the turn of a failure is appended just after the outcome record on it.
   give(allStored(), proposal("deep"));
   give(asking({ kind: "read", answer: (outcome) => states.push(Object(outcome).value) }));
   give(readsConfirmed());

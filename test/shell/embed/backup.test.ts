@@ -1,4 +1,6 @@
-/** Backups of embedded servers, and what `quorate backup --data-dir` does with their directories. */
+/**
+ * Backups of embedded servers, and what `quorate backup --data-dir` does with their directories.
+ */
 
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
@@ -56,7 +58,7 @@ it("a backup of a running server has what was answered before", async () => {
   const { server, file, options, restored } = await shop(sum, "5", "7");
   const { appliedIndex } = server.status();
   const { lastIndex } = await backupServer(file, server, options);
-  // The leader appends verdicts at any time, so the backup may end between two of them.
+  // The leader appends outcome records at any time, so the backup may end between two of them.
   expect(lastIndex).toBeGreaterThanOrEqual(appliedIndex);
   expect(lastIndex).toBeLessThanOrEqual(server.status().appliedIndex);
   await server.propose("100");

@@ -86,7 +86,7 @@ describe("startServer", () => {
     await until(() => first.status().role === "leader");
     expect(await first.propose("a")).toBe(1);
     expect(await first.read()).toEqual(["a"]);
-    // The server's own verdict may be applied meanwhile.
+    // The server's own outcome record may be applied meanwhile.
     const { appliedIndex } = first.status();
     const { lastIndex } = await first.takeSnapshot();
     expect(lastIndex).toBeGreaterThanOrEqual(appliedIndex);

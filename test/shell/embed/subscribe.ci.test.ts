@@ -49,7 +49,7 @@ it("a subscriber that does not read gets a gap, and holds nobody up", async () =
   const server = await (await readyCluster(["n1"])).leader();
   const [slow, other] = [server.subscribe({ capacity: 2 }), server.subscribe()];
   const start = server.status().appliedIndex;
-  // In one batch, so that no verdict lies between them.
+  // In one batch, so that no outcome record lies between them.
   await Promise.all(Array.from({ length: 10 }, () => server.propose("1")));
   const late = server.subscribe({ after: start });
   await server.stop();

@@ -32,7 +32,7 @@ const list = (): StateMachine<string[], string[]> => ({
   restore: JSON.parse,
 });
 
-/** Beside another text of `apply`, the leader also holds each success until its verdict. */
+/** Beside another text of `apply`, the leader also holds each success until its outcome record. */
 const reworded = (): ReturnType<typeof list> => ({
   ...list(),
   apply: (...given) => list().apply(...given),

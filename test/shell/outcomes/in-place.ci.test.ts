@@ -189,7 +189,7 @@ describe("while the machine gives no snapshot", () => {
   });
 });
 
-it("a rebuild knows the failures whose verdicts lie ahead of it", async () => {
+it("a rebuild knows the failures whose outcome records lie ahead of it", async () => {
   const { all } = await cluster([bank(whole, 1)]);
   const commands = ["sink a0", "pay a0 1", "sink a0", "pay a0 1"];
   await Promise.allSettled(commands.map((it) => all.n1.propose(it)));

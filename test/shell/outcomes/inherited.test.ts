@@ -59,19 +59,19 @@ function lead(log: Entry[], code: Code, slice: number, disk?: Restored<string>, 
   };
   log.push({ index: log.length + 1, term, payload: { kind: "no-op" } });
   for (let round = 0; round < 30; round++) {
-    for (const entry of log.slice(replica.state.verdicts.index)) replica.committed(entry);
+    for (const entry of log.slice(replica.state.outcomes.index)) replica.committed(entry);
     for (let left = slice; left > 0; left--) {
       release();
       const entry = log[replica.next - 1];
       if (entry && replica.mayTry(entry, leadership)) replica.try(entry, leadership);
     }
     release();
-    const due = replica.dueVerdicts(leadership, id === "n1" ? "periodic" : "paused");
+    const due = replica.dueRecords(leadership, id === "n1" ? "periodic" : "paused");
     if (due.length > 0) commits++;
-    for (const verdict of due) {
-      const payload = payloadOf({ kind: "checkpoint", verdict });
+    for (const record of due) {
+      const payload = payloadOf({ kind: "checkpoint", verdict: record });
       log.push({ index: log.length + 1, term, payload });
-      replica.appended(verdict, term);
+      replica.appended(record, term);
     }
   }
   return { halt: replica.halt, state: replica.at.state, released, commits };

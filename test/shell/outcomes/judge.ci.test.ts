@@ -2,7 +2,7 @@
 
 import { describe, expect, it, vi } from "vitest";
 import { MachineFailed, sqliteMachine } from "../../../shell/index.ts";
-import { ledgerRecordOf, verdictOf } from "../../../shell/outcomes/ledger.ts";
+import { ledgerRecordOf, outcomeRecordOf } from "../../../shell/outcomes/ledger.ts";
 import {
   bytesMachine,
   type StateMachine,
@@ -82,7 +82,7 @@ it.each([
   expect(await all.n3.read()).toBe(100);
 });
 
-it("a paused leader finds room for its verdict", async () => {
+it("a paused leader finds room for its outcome record", async () => {
   const { all } = await cluster(
     ids.map(() => counter()),
     { kernel: { maxUncommittedChars: 40 } },
@@ -97,7 +97,7 @@ it("a paused leader finds room for its verdict", async () => {
   expect(await all.n3.read()).toBe(80);
 });
 
-it("a success waits for its verdict only while members run different code", async () => {
+it("a success waits for its outcome record only while members run different code", async () => {
   const { all, disks, start, logged } = await cluster([counter(), counter(), reworded()]);
   const committed = () =>
     storeOf(disks.get("n1")!).load().entries.slice(0, all.n1.status().commitIndex);
@@ -105,18 +105,18 @@ it("a success waits for its verdict only while members run different code", asyn
     committed()
       .flatMap((it) => Object(ledgerRecordOf(it)).judge ?? [])
       .at(-1)?.isPrompt;
-  const hasVerdict = async () => {
+  const hasRecord = async () => {
     const events = all.n1.subscribe()[Symbol.asyncIterator]();
     await all.n1.propose("1");
-    const upTo = Math.max(...committed().map((it) => verdictOf(it)?.upTo ?? 0));
+    const upTo = Math.max(...committed().map((it) => outcomeRecordOf(it)?.upTo ?? 0));
     return upTo >= (await events.next()).value!.index;
   };
   await all.n1.propose("1");
   await until(() => isPrompt() === false);
-  expect(await hasVerdict()).toBe(true);
+  expect(await hasRecord()).toBe(true);
   await start("n3", counter());
   await until(isPrompt);
-  expect(await hasVerdict()).toBe(false);
+  expect(await hasRecord()).toBe(false);
   const said = logged.filter((it) => it.includes("two commits"));
   expect(said).toEqual([expect.stringContaining("differs in text from that of n3")]);
 });
@@ -130,7 +130,7 @@ describe("a throw that a leader has left open", () => {
     await until(() =>
       storeOf(it.disks.get("n1")!)
         .load()
-        .entries.some((entry) => verdictOf(entry)?.failure),
+        .entries.some((entry) => outcomeRecordOf(entry)?.failure),
     );
     for (const id of ids) await it.all[id].crash();
     return it;

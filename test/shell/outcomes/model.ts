@@ -12,7 +12,7 @@ import {
   type LedgerRecord,
   ledgerCommand,
   ledgerRecordOf,
-  verdictOf,
+  outcomeRecordOf,
 } from "../../../shell/outcomes/ledger.ts";
 import { type Occasion, Replica } from "../../../shell/outcomes/replica.ts";
 import {
@@ -82,7 +82,7 @@ interface World {
   /** For each command, the state and the outcome that a client may have been told first. */
   past: Record<number, string>;
   isContradicted: boolean;
-  left: { terms: number; restarts: number; snapshots: number; verdicts: number; commands: string };
+  left: { terms: number; restarts: number; snapshots: number; records: number; commands: string };
 }
 
 type Input = { readonly kind: keyof Actions; readonly on: number; readonly what: string | number };
@@ -94,7 +94,7 @@ export interface Scope {
   readonly codes: readonly Code[];
   /** How a leader may open its term. Safety must not depend on what it has heard of other code. */
   readonly modes: readonly ("prompt" | "deferred")[];
-  /** The verdicts that a leader may append without being paused. */
+  /** The outcome records that a leader may append without being paused. */
   readonly occasions: readonly Occasion[];
   /** An opening has `isStrict`, unless a server decides alone. */
   readonly isStrict?: boolean;
@@ -107,8 +107,8 @@ const troubleOf = ({ state }: Server) => state.contradiction ?? state.halt;
 const says = (text: string) => (it: World) => it.servers.some((s) => troubleOf(s)?.includes(text));
 const failures = ({ log, commit }: World) =>
   log.slice(0, commit).flatMap((entry) => {
-    const verdict = verdictOf(entry);
-    return verdict?.failure ? [{ command: log[verdict.upTo - 1]!, record: entry }] : [];
+    const record = outcomeRecordOf(entry);
+    return record?.failure ? [{ command: log[record.upTo - 1]!, record: entry }] : [];
   });
 
 /**
@@ -122,7 +122,7 @@ const mayBeRevoked = (world: World) =>
       .filter(({ index }) => index < command.index)
       .flatMap((entry) => Object(ledgerRecordOf(entry)).judge ?? [])
       .at(-1);
-    const isPrompt = opening?.isPrompt && !ofTerm.some((entry) => verdictOf(entry)?.isLast);
+    const isPrompt = opening?.isPrompt && !ofTerm.some((entry) => outcomeRecordOf(entry)?.isLast);
     return isPrompt && !CODES[world.leaderCodes[command.term - 1]!].throws;
   });
 
@@ -131,7 +131,7 @@ const PROPERTIES = {
     servers.every(
       (server, on) =>
         on !== leader ||
-        server.state.verdicts.index < log.length ||
+        server.state.outcomes.index < log.length ||
         server.state.at.index === log.length ||
         troubleOf(server) !== null,
     ),
@@ -158,7 +158,7 @@ const PROPERTIES = {
       (server) =>
         !server.state.at.state.text.includes("b") ||
         server.state.held.length > 0 ||
-        failures(it).every(({ record }) => record.index > server.state.verdicts.index) ||
+        failures(it).every(({ record }) => record.index > server.state.outcomes.index) ||
         (troubleOf(server) ?? server.state.alarm) !== null,
     ),
 };
@@ -167,7 +167,7 @@ const WITNESSES = {
   "a replica cannot reproduce a success": says("the log has that command as a success"),
   "a successor revokes a success": (it: World) => it.isContradicted,
   "two failures wait for one commit": ({ log, commit }: World) =>
-    log.slice(commit).filter((entry) => verdictOf(entry)?.failure).length > 1,
+    log.slice(commit).filter((entry) => outcomeRecordOf(entry)?.failure).length > 1,
   "other text records an open failure": (it: World) =>
     failures(it).some(
       ({ command, record }) => it.leaderCodes[command.term - 1] !== it.leaderCodes[record.term - 1],
@@ -230,7 +230,7 @@ export function outcomes(scope: Scope): Protocol<string, never, Input> {
 function inputsOf(scope: Scope, world: World, on: number): readonly Input[] {
   const { left, leader, log, commit, servers } = world;
   const [self, other] = [servers[on]!, servers[1 - on]!];
-  const { at, held, verdicts } = self.state;
+  const { at, held, outcomes } = self.state;
   const offered = (
     kind: Input["kind"],
     isEnabled: boolean,
@@ -241,7 +241,7 @@ function inputsOf(scope: Scope, world: World, on: number): readonly Input[] {
   const modes = knowsJudge ? scope.modes : ["opened", "unopened"];
   // The first no-op and the openings decide nothing, so they come with a later entry.
   const news = log
-    .slice(Math.max(1, verdicts.index), leader === on ? log.length : commit)
+    .slice(Math.max(1, outcomes.index), leader === on ? log.length : commit)
     .filter((entry) => Object(ledgerRecordOf(entry)).kind !== "opening")
     .map(({ index }) => index);
   return [
@@ -249,10 +249,10 @@ function inputsOf(scope: Scope, world: World, on: number): readonly Input[] {
     ...offered("proposes", leader === on && isSound && left.commands !== "", modes),
     ...offered("learns", true, news),
     ...offered("learnsWithSnapshot", left.snapshots > 0, news),
-    ...offered("records", leader === on && knowsJudge && left.verdicts > 0, scope.occasions),
+    ...offered("records", leader === on && knowsJudge && left.records > 0, scope.occasions),
     ...offered("hears", knowsJudge && other.code !== "alone" && other.state.lastCommand > at.index),
     ...offered("takesSnapshot", isSound && held.length === 0 && at.index > 0 && left.snapshots > 0),
-    ...offered("installs", leader === 1 - on && (other.snapshot?.index ?? 0) > verdicts.index),
+    ...offered("installs", leader === 1 - on && (other.snapshot?.index ?? 0) > outcomes.index),
     ...offered("restarts", left.restarts > 0 && commit > 0, scope.codes),
   ];
 }
@@ -310,8 +310,8 @@ class Actions {
   learns(end: number) {
     const world = this.#world;
     world.commit = Math.max(world.commit, end);
-    for (const entry of world.log.slice(this.#self.state.verdicts.index, end)) {
-      if (this.#self.code === "alone") this.#self.state.verdicts.index++;
+    for (const entry of world.log.slice(this.#self.state.outcomes.index, end)) {
+      if (this.#self.code === "alone") this.#self.state.outcomes.index++;
       else this.#replica().committed(entry);
     }
   }
@@ -340,7 +340,7 @@ class Actions {
       }
       if (released !== null) continue;
       if (replica.state.needsRebuild) this.#rebuild(replica);
-      if (replica.next > replica.state.verdicts.index) return false;
+      if (replica.next > replica.state.outcomes.index) return false;
       const entry = this.#world.log[replica.next - 1]!;
       if (!replica.mayTry(entry, leadership)) return false;
       replica.try(entry, leadership);
@@ -350,10 +350,10 @@ class Actions {
   }
 
   records(occasion: Occasion) {
-    for (const verdict of this.#replica().dueVerdicts(this.#leadership(), occasion)) {
-      if (occasion !== "paused") this.#world.left.verdicts--;
-      this.#record({ kind: "checkpoint", verdict });
-      this.#replica().appended(verdict, this.#world.term);
+    for (const record of this.#replica().dueRecords(this.#leadership(), occasion)) {
+      if (occasion !== "paused") this.#world.left.records--;
+      this.#record({ kind: "checkpoint", verdict: record });
+      this.#replica().appended(record, this.#world.term);
     }
   }
 
@@ -381,7 +381,7 @@ class Actions {
     if (this.#kind === "stored" && this.#self.state.contradiction !== null) return;
     world.left.restarts--;
     this.#self.code = code;
-    const held = world.leader === this.#on ? world.log.length : this.#self.state.verdicts.index;
+    const held = world.leader === this.#on ? world.log.length : this.#self.state.outcomes.index;
     if (world.leader === this.#on) world.leader = null;
     this.starts();
     if (this.#kind !== "stored" || code === "alone") return;
@@ -397,10 +397,13 @@ class Actions {
     }
   }
 
-  /** It applies whatever is committed, keeps no judge in its ledger, and stores the index of a failure. */
+  /**
+   * It applies whatever is committed, keeps no judge in its ledger, and stores the index of a
+   * failure.
+   */
   #appliesAlone() {
     const { state } = this.#self;
-    for (const entry of this.#world.log.slice(state.at.index, state.verdicts.index)) {
+    for (const entry of this.#world.log.slice(state.at.index, state.outcomes.index)) {
       const step = applyEntry(this.#machine(), state.at, entry);
       state.at = { ...step.at, ledger: { ...step.at.ledger, judge: undefined } };
       if (step.outcome === undefined) continue;
@@ -426,9 +429,9 @@ class Actions {
   }
 
   #rebuild(replica: Replica<Text, null>) {
-    const { at, verdicts, reruns } = replica.state;
+    const { at, outcomes, reruns } = replica.state;
     const plan = { machine: this.#machine(), settings: this.#settings(), skipsThrowing: false };
-    const entries = this.#world.log.slice(0, verdicts.index);
+    const entries = this.#world.log.slice(0, outcomes.index);
     const steps = replaying({ ...plan, begin: () => this.#beginning() }, entries, at.index, reruns);
     let next = steps.next();
     while (!next.done) next = steps.next();

@@ -30,11 +30,11 @@ function followerAt(ledger: Ledger) {
 it.each([
   ["no ledger", emptyLedger],
   ["an opening of its term without a judge", { ...emptyLedger, index: 4, term: 2 }],
-])("after a snapshot with %s, a command waits for its verdict", (_, ledger) => {
+])("after a snapshot with %s, a command waits for its outcome record", (_, ledger) => {
   const replica = followerAt(ledger);
   expect(replica.mayTry(deposit, leadership)).toBe(false);
-  const verdict = { after: 5, upTo: 6, failure: { message: "a bug", isExhausted: false } };
-  replica.committed(entryOf(7, ledgerCommand("id", { kind: "checkpoint", verdict })));
+  const record = { after: 5, upTo: 6, failure: { message: "a bug", isExhausted: false } };
+  replica.committed(entryOf(7, ledgerCommand("id", { kind: "checkpoint", verdict: record })));
   expect(replica.mayTry(deposit, leadership)).toBe(true);
   replica.try(deposit, leadership);
   expect(replica.release(leadership)?.step.outcome?.failure?.message).toBe("a bug");

@@ -122,7 +122,7 @@ describe("a replica that cannot reproduce a success", () => {
   });
 
   it.each([false, true])(
-    "stops, even if all crash and are rolled back after a verdict (snapshots: %s)",
+    "stops, even if all crash and are rolled back after an outcome record (snapshots: %s)",
     async (hasSnapshots) => {
       const { all, settled, start, troubled, atLeader } = await cluster([fixed, fixed, fixed]);
       await all.n1.propose("bob 1");

@@ -8,7 +8,7 @@ export const NOTICED = "a replica that has a failed command says so";
 export const AGREED = "replicas that have applied the log agree, or one says so";
 const PROGRESS = "a leader that has committed its log has applied it";
 
-const left = { terms: 2, restarts: 1, snapshots: 0, verdicts: 0, commands: "b" };
+const left = { terms: 2, restarts: 1, snapshots: 0, records: 0, commands: "b" };
 const oneCode = {
   modes: ["prompt"],
   occasions: ["periodic"],
@@ -82,13 +82,13 @@ export const SCOPES = {
     kind: "immutable",
     modes: ["prompt", "deferred"],
     occasions: ["periodic", "last"],
-    left: { ...left, verdicts: 1 },
+    left: { ...left, records: 1 },
     witnesses: ["a replica cannot reproduce a success", "a successor revokes a success"],
   },
   "a rollback, with a snapshot": {
     ...twoCodes,
     kind: "immutable",
-    left: { ...left, terms: 1, snapshots: 1, verdicts: 1, commands: "ab" },
+    left: { ...left, terms: 1, snapshots: 1, records: 1, commands: "ab" },
     witnesses: ["a replica cannot reproduce a success"],
   },
   "three leaders": {
@@ -102,7 +102,7 @@ export const SCOPES = {
     ...twoCodes,
     kind: "stored",
     modes: ["prompt", "deferred"],
-    left: { ...left, verdicts: 1 },
+    left: { ...left, records: 1 },
     always: [...twoCodes.always, NOTICED, AGREED],
     witnesses: ["a replica is overruled", "a successor revokes a success"],
   },
@@ -111,7 +111,7 @@ export const SCOPES = {
     kind: "stored",
     first: ["buggy", "fixed"],
     isStrict: true,
-    left: { ...left, terms: 3, verdicts: 1 },
+    left: { ...left, terms: 3, records: 1 },
     always: [...twoCodes.always, NOTICED, AGREED],
     witnesses: ["a replica cannot reproduce a success"],
   },
@@ -120,7 +120,7 @@ export const SCOPES = {
     kind: "stored",
     first: ["hidden", "buggy"],
     codes: ["hidden", "buggy"],
-    left: { ...left, verdicts: 1 },
+    left: { ...left, records: 1 },
     always: [NOTICED],
     witnesses: ["a replica is overruled"],
   },
@@ -138,7 +138,7 @@ export const SCOPES = {
     kind: "stored",
     first: ["buggy", "alone"],
     codes: ["buggy", "alone"],
-    left: { ...left, verdicts: 1 },
+    left: { ...left, records: 1 },
     witnesses: ["a failure stays unrecorded"],
   },
   "a new version": {

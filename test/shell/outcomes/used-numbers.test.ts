@@ -5,7 +5,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { Schema } from "effect";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type LocalCluster, sqliteMachine } from "../../../shell/index.ts";
-import { ledgerCommand, type Verdict } from "../../../shell/outcomes/ledger.ts";
+import { ledgerCommand, type OutcomeRecord } from "../../../shell/outcomes/ledger.ts";
 import { Replica } from "../../../shell/outcomes/replica.ts";
 import { Monitor } from "../../../shell/replica/monitor.ts";
 import { reportToSend } from "../../../shell/transport/peer-release.ts";
@@ -98,14 +98,14 @@ describe.each(Object.entries(KINDS))("a machine that is %s", (kind, machines) =>
     expect(cluster.servers.flatMap((it) => it.status().alarms ?? [])).toEqual([]);
   });
 
-  it("keeps the message of the verdict, which may be shorter than that of the throw", async () => {
-    const { dueVerdicts } = Replica.prototype;
-    const spy = vi.spyOn(Replica.prototype, "dueVerdicts");
+  it("keeps the message of the outcome record, which may be shorter than that of the throw", async () => {
+    const { dueRecords } = Replica.prototype;
+    const spy = vi.spyOn(Replica.prototype, "dueRecords");
     onTestFinished(() => spy.mockRestore());
-    const cut = (it: Verdict) =>
+    const cut = (it: OutcomeRecord) =>
       it.failure && { ...it.failure, message: it.failure.message.slice(1) };
     spy.mockImplementation(function (this: never, ...given) {
-      return dueVerdicts.apply(this, given).map((it) => ({ ...it, failure: cut(it) }));
+      return dueRecords.apply(this, given).map((it) => ({ ...it, failure: cut(it) }));
     });
     const cluster = await withTwoSessions(machines());
     const first = await outcomeOf(cluster.propose("session 1 1 pay"));
@@ -173,10 +173,10 @@ it("a report over TCP says which records its server can read", () => {
   expect(Schema.decodeUnknownSync(ReportSchema)(sent).ledgerFormat).toBe(4);
 });
 
-it("only a verdict that uses up a number has a format at which 0.10.0 halts", () => {
+it("only an outcome record that uses up a number has a format at which 0.10.0 halts", () => {
   const formatOf = (usesNumber?: boolean) => {
-    const verdict = { after: 1, upTo: 2, failure: { message: "", isExhausted: false, usesNumber } };
-    return /"format":(\d)/.exec(ledgerCommand("id", { kind: "checkpoint", verdict }))?.[1];
+    const record = { after: 1, upTo: 2, failure: { message: "", isExhausted: false, usesNumber } };
+    return /"format":(\d)/.exec(ledgerCommand("id", { kind: "checkpoint", verdict: record }))?.[1];
   };
   expect([formatOf(undefined), formatOf(true)]).toEqual(["1", "4"]);
 });

@@ -10,7 +10,7 @@ import {
   startServer,
 } from "../../../shell/index.ts";
 import { commandOf } from "../../../shell/outcomes/apply-entry.ts";
-import { ledgerCommand, verdictOf } from "../../../shell/outcomes/ledger.ts";
+import { ledgerCommand, outcomeRecordOf } from "../../../shell/outcomes/ledger.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { until } from "../../tools/until.ts";
 import { owned } from "../embed/servers.ts";
@@ -85,13 +85,13 @@ export async function cluster<S, R>(
     all: all as Record<`n${1 | 2 | 3 | 4 | 9}`, PromiseServer<S, R>>,
     troubled: () => Object.keys(all).filter((id) => all[id]!.status().trouble !== undefined),
     alarmed: () => Object.keys(all).filter((id) => all[id]!.status().alarms !== undefined),
-    /** Ends when each disk has a verdict on its last command. */
+    /** Ends when each disk has an outcome record on its last command. */
     settled: () =>
       until(() =>
         [...disks.values()].every((disk) => {
           const { entries } = storeOf(disk).load();
           const last = entries.findLast((it) => commandOf(it) !== null)?.index ?? 0;
-          return entries.some((it) => (verdictOf(it)?.upTo ?? -1) >= last);
+          return entries.some((it) => (outcomeRecordOf(it)?.upTo ?? -1) >= last);
         }),
       ),
     /** Asks whoever leads, until something else than "nothing happened" comes back. */

@@ -63,7 +63,7 @@ describe("a restart", () => {
     await (await h.found()).propose(insert(2));
     await h.all.n1.crash();
     cpSync(copies[0]!, h.fileOf("n1"));
-    // A verdict on the first command may lie before the second.
+    // An outcome record on the first command may lie before the second.
     await expect(h.found()).rejects.toThrow(
       /is at entry 3, but it had made entry [67] durable: give it/,
     );

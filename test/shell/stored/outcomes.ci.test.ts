@@ -104,7 +104,7 @@ it("a server with a success that its successor has overruled stops, and is quara
     strictAt("n2"),
     strictAt("n3"),
   ]);
-  // The members differ in their code, so a success waits for its verdict.
+  // The members differ in their code, so a success waits for its outcome record.
   await all.n1.propose("ann");
   const disk = disks.get("n1")!;
   await until(() =>
