@@ -77,6 +77,19 @@ export type { ServerOptions, WithStoredMachine } from "./runtime/server-options.
 export { exportSqlite } from "./sqlite-machine/sqlite-export.ts";
 export { importSqlite } from "./sqlite-machine/sqlite-import.ts";
 export { type SqliteMachineOptions, sqliteMachine } from "./sqlite-machine/sqlite-machine.ts";
-export * from "./storage/index.ts";
+export { readBackup, restoreBackup, saveBackup } from "./storage/backup.ts";
+export type { DatabaseFormat } from "./storage/database.ts";
+export { type ImportOptions, type ImportSource, importStorage } from "./storage/import.ts";
+export {
+  diskUsage,
+  type InspectedSnapshot,
+  type Inspection,
+  inspectStorage,
+} from "./storage/inspect.ts";
+export { memoryStorage } from "./storage/memory.ts";
+export { migrateStorage } from "./storage/migrate.ts";
+export { readStored, type Stored } from "./storage/salvage.ts";
 export type { SnapshotFile, SnapshotHeader } from "./storage/snapshot-file.ts";
+export { sqliteStorage } from "./storage/sqlite.ts";
+export type { StorageOptions } from "./storage/store.ts";
 export * from "./transport/index.ts";

@@ -2,10 +2,11 @@
 import { backupOf, isOfService, snapshotOfBackup } from "../../service/backup.ts";
 import { serviceMachine } from "../../service/machine.ts";
 import { isReserved } from "../../shell/identity/record.ts";
-import { replay } from "../../shell/replica/replay.ts";
+import { replay } from "../../shell/replica/replay-stored.ts";
+import { saveBackup } from "../../shell/storage/backup.ts";
 import { fail } from "../../shell/storage/errors.ts";
-import { readStored, saveBackup } from "../../shell/storage/index.ts";
 import type { Stored } from "../../shell/storage/salvage.ts";
+import { readStored } from "../../shell/storage/salvage.ts";
 import { SnapshotError } from "../../state-machine/index.ts";
 import { positional, textFlag } from "../common/flags.ts";
 import { asUsageError } from "../common/storage-error.ts";

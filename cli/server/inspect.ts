@@ -1,6 +1,6 @@
 /** `quorate inspect DIR`: checks the data directory of a stopped server. */
 import * as Command from "effect/cli/Command";
-import { type Inspection, inspectStorage } from "../../shell/storage/index.ts";
+import { type Inspection, inspectStorage } from "../../shell/storage/inspect.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { positional, switchFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";

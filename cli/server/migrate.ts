@@ -1,6 +1,6 @@
 /** `quorate migrate DIR`: converts a stopped server's log to today's format. */
 import * as Command from "effect/cli/Command";
-import { migrateStorage } from "../../shell/storage/index.ts";
+import { migrateStorage } from "../../shell/storage/migrate.ts";
 import { positional, switchFlag } from "../common/flags.ts";
 import { work } from "../common/handler.ts";
 import { jsonText } from "../common/json.ts";

@@ -7,7 +7,7 @@ import { decoderFor, decodeText } from "../../lib/text/decode.ts";
 import { snapshotOfBackup } from "../../service/backup.ts";
 import { serviceMachine } from "../../service/machine.ts";
 import { messageOf } from "../../shell/interfaces/error-message.ts";
-import { replay } from "../../shell/replica/replay.ts";
+import { replay } from "../../shell/replica/replay-stored.ts";
 import { type Backup, readBackup, restoreContents } from "../../shell/storage/backup.ts";
 import { fail, storageError } from "../../shell/storage/errors.ts";
 import type { StorageOptions } from "../../shell/storage/store.ts";

@@ -19,6 +19,7 @@ import { isStoredMachine } from "../../state-machine/stored-machine.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import { messageOf, unlessThrows } from "../interfaces/error-message.ts";
 import { StorageError } from "../interfaces/errors.ts";
+import { ownerName } from "../interfaces/owner-name.ts";
 import { chunksOfText, SnapshotEncoder } from "../interfaces/snapshot-source.ts";
 import type { Status } from "../interfaces/status.ts";
 import { mapped, promiseOf } from "../interfaces/task.ts";
@@ -27,14 +28,10 @@ import { emptyLedger } from "../outcomes/ledger.ts";
 import { settingsOf } from "../outcomes/replica-state.ts";
 import { isInitial } from "../outcomes/state-copies.ts";
 import { tagged, tagOfMessage } from "../participation/codes.ts";
-import { type Replayed, replay, replayLog } from "../replica/replay.ts";
+import { type Replayed, replayLog } from "../replica/replay.ts";
+import { replay } from "../replica/replay-stored.ts";
 import { preambleOf, restored, restorerOf, splitPreamble } from "../replica/snapshot-contents.ts";
-import {
-  type OpenedImage,
-  ownerName,
-  replicaOf,
-  StoredReplica,
-} from "../replica/stored-replica.ts";
+import { type OpenedImage, replicaOf, StoredReplica } from "../replica/stored-replica.ts";
 import type { HasBackupSource, Pin } from "../runtime/backup-source.ts";
 import { BACKUP_SOURCE } from "../runtime/backup-source.ts";
 import { openBackup, restoreContents, saveBackup } from "../storage/backup.ts";

@@ -4,19 +4,12 @@ import type { Durable, Entry, LogIndex, Snapshot } from "../../kernel/index.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { ReplayCheck } from "../../state-machine/seals/replay-check.ts";
 import type { MachineFailed } from "../interfaces/errors.ts";
-import {
-  beginningOf,
-  mayChangeState,
-  type Restored,
-  responseOf,
-  type Step,
-} from "../outcomes/apply-entry.ts";
+import { mayChangeState, type Restored, responseOf, type Step } from "../outcomes/apply-entry.ts";
 import type { Ledger } from "../outcomes/ledger.ts";
 import { Replica } from "../outcomes/replica.ts";
-import { type ReplicaSettings, replicaStateAt, settingsOf } from "../outcomes/replica-state.ts";
+import { type ReplicaSettings, replicaStateAt } from "../outcomes/replica-state.ts";
 import { noReruns, type Reruns } from "../outcomes/reruns.ts";
 import { withStackMargin } from "../outcomes/stack-margin.ts";
-import { restored } from "./snapshot-contents.ts";
 
 /** The entries between two yields. */
 const STRIDE = 16;
@@ -47,27 +40,6 @@ export interface ReplayPlan<S, R> {
   readonly skipsThrowing?: boolean;
   /** Gets the responses, and the state at its seal. */
   readonly check?: ReplayCheck<S> | undefined;
-}
-
-/**
- * Applies the whole log of one server. That log may lack committed commands that never reached this
- * server, and may have some that were not committed. Throws what `restore` throws for the bytes
- * `data`, and throws if the machine cannot follow the log.
- */
-export function replay<S, R>(
-  machine: StateMachine<S, R>,
-  durable: Durable,
-  data: Uint8Array | null,
-  skipsThrowing = false,
-  checksSnapshots = true,
-  check?: ReplayCheck<S>,
-): Replayed<S> {
-  const begin = (): Restored<S> =>
-    data === null ? beginningOf(machine) : restored(machine, durable.snapshot, data);
-  return replayLog(
-    { machine, settings: settingsOf(machine, false, checksSnapshots), begin, skipsThrowing, check },
-    durable,
-  );
 }
 
 /** Applies the entries after the plan's beginning. Throws if the machine cannot follow them. */

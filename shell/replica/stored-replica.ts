@@ -10,6 +10,7 @@ import {
 } from "../../state-machine/index.ts";
 import { inheritSource } from "../../state-machine/source.ts";
 import { versionOf } from "../../state-machine/version.ts";
+import { isNameBeforeImport } from "../interfaces/owner-name.ts";
 import type { Status } from "../interfaces/status.ts";
 import { applyEntry, haltText, type Restored } from "../outcomes/apply-entry.ts";
 import { emptyLedger, type Ledger, outcomeRecordOf } from "../outcomes/ledger.ts";
@@ -261,26 +262,4 @@ export class StoredReplica<V, R> {
     const place = source?.image.ahead ?? { index: lastIndex, term: lastTerm };
     return { ...place, state: this.view, ledger: source?.ledger ?? emptyLedger };
   }
-}
-
-/** The name by which a machine knows its server's log. */
-export function ownerName(server: string, cluster?: string, incarnation?: string): string {
-  const of = cluster === undefined ? "" : ` of cluster "${cluster}"`;
-  const place = incarnation === undefined ? "" : ` (data directory ${incarnation})`;
-  return `server "${server}"${of}${place}`;
-}
-
-const IMPORTED = "imported-";
-
-/** A new incarnation, for a data directory that `importStorage` writes. */
-export function importedIncarnation(): string {
-  return IMPORTED + randomUUID();
-}
-
-/**
- * Whether the log of `owner` was imported, and had the name `known` before. A machine keeps its
- * first owner, and a program's own storage had no data directory, and perhaps no cluster, to name.
- */
-function isNameBeforeImport(known: string, owner: string): boolean {
-  return owner.includes(` (data directory ${IMPORTED}`) && owner.startsWith(`${known} `);
 }

@@ -11,7 +11,7 @@ import {
   validateDurable,
 } from "../../kernel/index.ts";
 import { messageOf } from "../interfaces/error-message.ts";
-import { importedIncarnation } from "../replica/stored-replica.ts";
+import { importedIncarnation } from "../interfaces/owner-name.ts";
 import { databasePath } from "./database.ts";
 import { firstDataEntry } from "./empty-directory.ts";
 import { fail, withErrorContext } from "./errors.ts";

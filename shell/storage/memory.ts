@@ -15,6 +15,7 @@ import {
 import { StorageError } from "../interfaces/errors.ts";
 import { Handle, type Storage } from "../interfaces/handles.ts";
 import type { StoredIdentity } from "../interfaces/identity.ts";
+import { ownerName } from "../interfaces/owner-name.ts";
 import {
   collected,
   type SnapshotSource,
@@ -22,7 +23,6 @@ import {
   untilAborted,
 } from "../interfaces/snapshot-source.ts";
 import type { PeerRegistry, SnapshotFiles, Store } from "../interfaces/store.ts";
-import { ownerName } from "../replica/stored-replica.ts";
 
 /** A storage for a test, which begins with `bootstrap`. It goes with a `LocalNetwork`. */
 export function memoryStorage(bootstrap: Configuration): Storage["Service"] {

@@ -6,7 +6,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, expect, it } from "vitest";
-import { inspectStorage, restoreBackup } from "../../shell/storage/index.ts";
+import { inspectStorage, restoreBackup } from "../../shell/index.ts";
 import { cleanUp, clientOf, freeAddress, newFolder, run } from "./in-process.ts";
 
 const STORED = fileURLToPath(new URL("stored", import.meta.url));

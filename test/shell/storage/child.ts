@@ -6,7 +6,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import * as Effect from "effect/Effect";
 import type { Entry, PersistEffect, Snapshot } from "../../../kernel/index.ts";
-import type { StorageOptions } from "../../../shell/storage/index.ts";
+import type { StorageOptions } from "../../../shell/index.ts";
 import { type Calls, openStorage } from "./in-effects.ts";
 
 /** What `fill` prints. */

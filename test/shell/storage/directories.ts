@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import type { Durable, Entry, PersistEffect } from "../../../kernel/index.ts";
-import type { StorageOptions } from "../../../shell/storage/index.ts";
+import type { StorageOptions } from "../../../shell/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { conformanceConfiguration } from "./conformance.ts";
 import { type Calls, openStorage } from "./in-effects.ts";

@@ -3,7 +3,7 @@
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { restoreBackup, type StorageOptions, saveBackup } from "../../../shell/storage/index.ts";
+import { restoreBackup, type StorageOptions, saveBackup } from "../../../shell/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { newOptions, using } from "./directories.ts";
 

@@ -2,9 +2,9 @@
 
 import * as Effect from "effect/Effect";
 import type { PersistEffect, Snapshot } from "../../../kernel/index.ts";
+import type { StorageOptions } from "../../../shell/index.ts";
 import { StorageError } from "../../../shell/interfaces/errors.ts";
 import type { Store } from "../../../shell/interfaces/store.ts";
-import type { StorageOptions } from "../../../shell/storage/index.ts";
 import { absolutePath } from "../../../shell/storage/paths.ts";
 import { dataDirectory } from "../../../shell/storage/sqlite.ts";
 import { FIRST_START } from "../parts.ts";

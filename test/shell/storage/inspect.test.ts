@@ -17,7 +17,7 @@ import {
   restoreBackup,
   type StorageOptions,
   saveBackup,
-} from "../../../shell/storage/index.ts";
+} from "../../../shell/index.ts";
 import { DiskStore } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";

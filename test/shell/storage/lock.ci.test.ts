@@ -5,7 +5,7 @@ import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { inspectStorage, migrateStorage, readStored } from "../../../shell/storage/index.ts";
+import { inspectStorage, migrateStorage, readStored } from "../../../shell/index.ts";
 import { exportRelease } from "../../compatibility/clone.ts";
 import { LATEST_RELEASE } from "../../compatibility/releases.ts";
 import { newFolder, suiteFolder } from "../../tools/folders.ts";

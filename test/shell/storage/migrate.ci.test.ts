@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { durableAfter, type Entry, initialDurable, type Payload } from "../../../kernel/index.ts";
-import { inspectStorage, readStored, type StorageOptions } from "../../../shell/storage/index.ts";
+import { inspectStorage, readStored, type StorageOptions } from "../../../shell/index.ts";
 import { DiskStore } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append } from "./child.ts";

@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import * as Effect from "effect/Effect";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { StorageOptions } from "../../../shell/storage/index.ts";
+import type { StorageOptions } from "../../../shell/index.ts";
 import { DiskStore } from "../../../shell/storage/store.ts";
 import { append, compact, type Filled } from "./child.ts";
 import { conformanceConfiguration } from "./conformance.ts";

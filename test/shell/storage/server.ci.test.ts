@@ -13,7 +13,7 @@ import {
   type StorageOptions,
   saveBackup,
   sqliteStorage,
-} from "../../../shell/storage/index.ts";
+} from "../../../shell/index.ts";
 import { tcpTransport } from "../../../shell/transport/index.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { plain } from "../transport/network.ts";

@@ -9,7 +9,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import type { ServerId } from "../../../kernel/index.ts";
 import type { RunningServer } from "../../../shell/embed/effect-server.ts";
 import { makeServer } from "../../../shell/embed/server-layer.ts";
-import { sqliteStorage } from "../../../shell/storage/index.ts";
+import { sqliteStorage } from "../../../shell/index.ts";
 import {
   identityUri,
   type TransportOptions,
