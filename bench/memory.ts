@@ -13,7 +13,7 @@
 
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { HEAP_PER_DATA_BYTE, roomForData } from "../shell/metrics/heap-rule.ts";
+import { HEAP_PER_DATA_BYTE, roomForData } from "../shell/memory/heap-rule.ts";
 import { median } from "./measure.ts";
 import { floodTrial } from "./memory/flood.ts";
 import { memoryTrial } from "./memory/trial.ts";

@@ -9,7 +9,7 @@
  * the processor time of the thread. Each round has a new process, and the table shows the medians.
  */
 import { execFileSync } from "node:child_process";
-import { chunksOfText } from "../shell/interfaces/snapshot-source.ts";
+import { chunksOfText } from "../shell/base/snapshot-source.ts";
 import { withDefaultSnapshot } from "../state-machine/default-snapshot.ts";
 import { snapshotParts } from "../state-machine/index.ts";
 import { SnapshotCheck } from "../state-machine/snapshot-check.ts";

@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import { isMember, type ServerId } from "../kernel/index.ts";
-import { effectOf } from "../shell/embed/effect-server.ts";
+import { effectOf } from "../shell/api/effect-server.ts";
 import { enter } from "./api/cluster-handlers.ts";
 import { askPeer } from "./api/forwarding.ts";
 import type { ApiContext, ApiServer } from "./api/handler.ts";

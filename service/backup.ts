@@ -7,10 +7,10 @@
  */
 
 import type { Snapshot } from "../kernel/index.ts";
-import { parsedJson } from "../shell/interfaces/error-message.ts";
-import { chunksOfText } from "../shell/interfaces/snapshot-source.ts";
-import type { Status } from "../shell/interfaces/status.ts";
-import type { Backup } from "../shell/storage/backup.ts";
+import type { Backup } from "../shell/backups/backup-file.ts";
+import { parsedJson } from "../shell/base/error-message.ts";
+import { chunksOfText } from "../shell/base/snapshot-source.ts";
+import type { Status } from "../shell/base/status.ts";
 import { parseSessionCommand, SnapshotError, snapshotParts } from "../state-machine/index.ts";
 import { serviceMachine } from "./machine.ts";
 import type { ClusterState } from "./machines/cluster.ts";

@@ -1,5 +1,5 @@
 /** Keeps the latest log events of a server, for the API. */
-import type { LogFields, Logger, LogLevel } from "../shell/interfaces/log.ts";
+import type { LogFields, Logger, LogLevel } from "../shell/base/log.ts";
 import { withCommands } from "./api/advice.ts";
 
 /** An event, as the log has it. */

@@ -4,15 +4,6 @@
  * @module quorate/shell
  */
 
-export type { OnLeader } from "./driver/announcements.ts";
-export type { SnapshotPolicy } from "./driver/snapshot-policy.ts";
-export {
-  type BackupOptions,
-  type BackupSummary,
-  backupDirectory,
-  backupServer,
-  restoreDirectory,
-} from "./embed/backup.ts";
 export type {
   MemberChange,
   Membership,
@@ -20,11 +11,9 @@ export type {
   RunningServer,
   Server,
   Session,
-} from "./embed/effect-server.ts";
-export { transferLeadership } from "./embed/effect-server.ts";
-export { LocalCluster, type LocalClusterOptions } from "./embed/local-cluster.ts";
-export { type LocalMessage, LocalNetwork } from "./embed/local-network.ts";
-export type { SimpleOptions, StartOptions } from "./embed/options.ts";
+} from "./api/effect-server.ts";
+export { transferLeadership } from "./api/effect-server.ts";
+export type { SimpleOptions, StartOptions } from "./api/options.ts";
 export type {
   Abortable,
   AsyncEvents,
@@ -34,10 +23,20 @@ export type {
   PromiseSession,
   Read,
   StaleRead,
-} from "./embed/promise-server.ts";
-export { makeServer, serverLayer } from "./embed/server-layer.ts";
-export { type OptionsWith, startServer } from "./embed/start-server.ts";
-export type { LeaderWork } from "./embed/while-leader.ts";
+} from "./api/promise-server.ts";
+export { makeServer, serverLayer } from "./api/server-layer.ts";
+export { type OptionsWith, startServer } from "./api/start-server.ts";
+export type { LeaderWork } from "./api/while-leader.ts";
+export {
+  type BackupOptions,
+  type BackupSummary,
+  backupDirectory,
+  backupServer,
+  restoreDirectory,
+} from "./backups/backup.ts";
+export { readBackup, restoreBackup, saveBackup } from "./backups/backup-file.ts";
+export { readStored, type Stored } from "./backups/salvage.ts";
+export type { ErrorCode } from "./base/codes.ts";
 export {
   JournalError,
   MachineFailed,
@@ -48,17 +47,15 @@ export {
   Stopped,
   StorageError,
   TransportError,
-} from "./interfaces/errors.ts";
+} from "./base/errors.ts";
 export type {
   AppliedCommand,
   AppliedEvent,
   FailedCommand,
   Gap,
   SubscribeOptions,
-} from "./interfaces/events.ts";
-export { Journal, Storage, Transport } from "./interfaces/handles.ts";
-export type { LogFields, LogFunction, Logger, LogLevel } from "./interfaces/log.ts";
-export type { MemberOptions, MembersWanted, Peers } from "./interfaces/membership.ts";
+} from "./base/events.ts";
+export type { LogFields, LogFunction, Logger, LogLevel } from "./base/log.ts";
 export {
   type Counters,
   type PeerStatus,
@@ -67,17 +64,19 @@ export {
   removalText,
   type Status,
   statusOf,
-} from "./interfaces/status.ts";
+} from "./base/status.ts";
+export { defaultTiming, type Timing } from "./base/timers.ts";
+export type { OnLeader } from "./driver/announcements.ts";
+export { Journal, Storage, Transport } from "./interfaces/handles.ts";
+export type { MemberOptions, MembersWanted, Peers } from "./interfaces/membership.ts";
 export type { DiskUsage } from "./interfaces/store.ts";
-export { defaultTiming, type Timing } from "./interfaces/timers.ts";
 export { fileJournal } from "./journal/journal.ts";
 export type { JournalOptions } from "./journal/writer.ts";
-export type { ErrorCode } from "./participation/codes.ts";
-export type { ServerOptions, WithStoredMachine } from "./runtime/server-options.ts";
+export type { ServerOptions, WithStoredMachine } from "./server/server-options.ts";
+export type { SnapshotPolicy } from "./snapshots/snapshot-policy.ts";
 export { exportSqlite } from "./sqlite-machine/sqlite-export.ts";
 export { importSqlite } from "./sqlite-machine/sqlite-import.ts";
 export { type SqliteMachineOptions, sqliteMachine } from "./sqlite-machine/sqlite-machine.ts";
-export { readBackup, restoreBackup, saveBackup } from "./storage/backup.ts";
 export type { DatabaseFormat } from "./storage/database.ts";
 export { type ImportOptions, type ImportSource, importStorage } from "./storage/import.ts";
 export {
@@ -86,10 +85,11 @@ export {
   type Inspection,
   inspectStorage,
 } from "./storage/inspect.ts";
-export { memoryStorage } from "./storage/memory.ts";
 export { migrateStorage } from "./storage/migrate.ts";
-export { readStored, type Stored } from "./storage/salvage.ts";
 export type { SnapshotFile, SnapshotHeader } from "./storage/snapshot-file.ts";
 export { sqliteStorage } from "./storage/sqlite.ts";
 export type { StorageOptions } from "./storage/store.ts";
+export { LocalCluster, type LocalClusterOptions } from "./testing/local-cluster.ts";
+export { type LocalMessage, LocalNetwork } from "./testing/local-network.ts";
+export { memoryStorage } from "./testing/memory-storage.ts";
 export * from "./transport/index.ts";

@@ -4,7 +4,7 @@
  * release adds fields, the texts of the old one get a mark that stands for that record.
  */
 
-import { readInitial } from "../shell/outcomes/state-copies.ts";
+import { readInitial } from "../shell/machine/state-copies.ts";
 import { validateMachine } from "../state-machine/contract.ts";
 import { getsNewFields, initialFieldsOf, withNewFields } from "../state-machine/initial-fields.ts";
 import { snapshotParts } from "../state-machine/snapshot-parts.ts";

@@ -1,6 +1,6 @@
 /** The commands that a cluster has given to the user's machine, to apply them again without it. */
 import type { LogIndex } from "../kernel/index.ts";
-import { readInitial } from "../shell/outcomes/state-copies.ts";
+import { readInitial } from "../shell/machine/state-copies.ts";
 import { type StateMachine, snapshotParts } from "../state-machine/index.ts";
 import { versionOf } from "../state-machine/version.ts";
 import type { SystemUnderTest } from "./system-under-test.ts";

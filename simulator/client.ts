@@ -3,9 +3,9 @@
  * answers. The session makes the command take effect once (thesis §6.3).
  */
 import type { ServerId } from "../kernel/index.ts";
-import type { ServerRequest } from "../shell/driver/requests.ts";
-import type { RequestError } from "../shell/interfaces/errors.ts";
-import type { Result } from "../shell/interfaces/task.ts";
+import type { RequestError } from "../shell/base/errors.ts";
+import type { Result } from "../shell/base/task.ts";
+import type { ServerRequest } from "../shell/calls/requests.ts";
 import {
   openSession,
   type SessionResponse,

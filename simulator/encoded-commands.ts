@@ -1,7 +1,7 @@
 /** Simulations of a machine in any form, as simulations of one in memory with text commands. */
 
 import type { Model } from "../linearizability/index.ts";
-import { unlessThrows } from "../shell/interfaces/error-message.ts";
+import { unlessThrows } from "../shell/base/error-message.ts";
 import {
   type CommandCodec,
   isEncoding,

@@ -1,6 +1,6 @@
 /** Finds a model that returns `[ok && next]`: for a wrong response, it goes on from `false`. */
 import { type History, type Model, unknown } from "../linearizability/index.ts";
-import { unlessThrows } from "../shell/interfaces/error-message.ts";
+import { unlessThrows } from "../shell/base/error-message.ts";
 import type { Finding } from "./agreement.ts";
 import { shown } from "./format.ts";
 

@@ -8,7 +8,7 @@
 import { hash } from "node:crypto";
 import * as fc from "fast-check";
 import { numbersOfRuns } from "../lib/tables/xorshift.ts";
-import { unlessThrows } from "../shell/interfaces/error-message.ts";
+import { unlessThrows } from "../shell/base/error-message.ts";
 import type {
   AppliedCommand,
   CommandForm,

@@ -2,8 +2,8 @@
  * A *gap* is a reason why the runs so far could not have failed, such as a workload that never
  * changes the state. One run may have a gap by bad luck, so a gap is an error only if many have it.
  */
-import { messageOf } from "../shell/interfaces/error-message.ts";
-import { readInitial } from "../shell/outcomes/state-copies.ts";
+import { messageOf } from "../shell/base/error-message.ts";
+import { readInitial } from "../shell/machine/state-copies.ts";
 import type { StateMachine } from "../state-machine/index.ts";
 import { textOf } from "../state-machine/text-of.ts";
 import { versionOf } from "../state-machine/version.ts";

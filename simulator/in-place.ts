@@ -4,7 +4,7 @@
  * the same commands, from the same beginning. One from a snapshot would hide what that forgets.
  */
 import { isDeepStrictEqual } from "node:util";
-import { readInitial } from "../shell/outcomes/state-copies.ts";
+import { readInitial } from "../shell/machine/state-copies.ts";
 import { assertSameTypes, ContractError } from "../state-machine/contract.ts";
 import { type Applied, type StateMachine, snapshotParts } from "../state-machine/index.ts";
 import { versionOf } from "../state-machine/version.ts";

@@ -2,8 +2,8 @@
 
 import type { LogIndex } from "../kernel/index.ts";
 import { checkLinearizability, type History } from "../linearizability/index.ts";
-import { messageOf } from "../shell/interfaces/error-message.ts";
-import { copyOfResponse } from "../shell/outcomes/apply-entry.ts";
+import { messageOf } from "../shell/base/error-message.ts";
+import { copyOfResponse } from "../shell/machine/apply-entry.ts";
 import { type ContractError, withContractChecks } from "../state-machine/contract.ts";
 import {
   type Applied,

@@ -3,7 +3,7 @@
  * but no function and no instance of a class, and nothing of a machine that declares `isImmutable`.
  */
 import { inspect, types } from "node:util";
-import { copyOfResponse } from "../shell/outcomes/apply-entry.ts";
+import { copyOfResponse } from "../shell/machine/apply-entry.ts";
 import type { StateMachine } from "../state-machine/index.ts";
 import { callPure } from "../state-machine/purity.ts";
 import { versionOf, versionsUpTo } from "../state-machine/version.ts";

@@ -1,5 +1,5 @@
 /** What `simulate` and `clusterProperty` both need to shrink a failed run. */
-import { unlessThrows } from "../shell/interfaces/error-message.ts";
+import { unlessThrows } from "../shell/base/error-message.ts";
 import { type Finished, runDraft } from "./drafts.ts";
 import { type Plan, tokenOf } from "./plan.ts";
 import { runPlan } from "./run.ts";

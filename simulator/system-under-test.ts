@@ -4,7 +4,7 @@
  */
 import type { recover, step } from "../kernel/index.ts";
 import type { Model } from "../linearizability/index.ts";
-import type { Timing } from "../shell/interfaces/timers.ts";
+import type { Timing } from "../shell/base/timers.ts";
 import type { StateMachine, withSessions } from "../state-machine/index.ts";
 
 /**

@@ -9,7 +9,7 @@ import { Cluster } from "./portable/cluster.ts";
 import { inCluster } from "./seals/lives/lives.ts";
 import { inMemory, portable, type SiteMaker } from "./seals/lives/sites.ts";
 import { building, followersOf, refusing, serverOf } from "./seals/wrong.ts";
-import { owned } from "./shell/embed/servers.ts";
+import { owned } from "./shell/api/servers.ts";
 import { newFolder } from "./tools/folders.ts";
 import { until } from "./tools/until.ts";
 

@@ -1,10 +1,10 @@
 /** The writes of a trial, and how many of them the snapshot policy lets a log have. */
 import { sizeOf } from "../../service/machines/data-size.ts";
 import { narrowedJson } from "../../service/machines/packed-text.ts";
-import { charsOf, heapBytesOf } from "../../shell/driver/log-sums.ts";
-import { ENTRY_CHARS } from "../../shell/driver/snapshot-policy.ts";
-import { roomForLog } from "../../shell/metrics/heap-rule.ts";
-import { snapshotDefaults } from "../../shell/runtime/server-options.ts";
+import { roomForLog } from "../../shell/memory/heap-rule.ts";
+import { snapshotDefaults } from "../../shell/server/server-options.ts";
+import { charsOf, heapBytesOf } from "../../shell/snapshots/log-sums.ts";
+import { ENTRY_CHARS } from "../../shell/snapshots/snapshot-policy.ts";
 import { sessionCommand } from "../../state-machine/index.ts";
 
 export interface WorkloadOptions {

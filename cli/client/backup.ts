@@ -1,12 +1,12 @@
 /** `quorate backup FILE`: the keys of a cluster in one file. */
 import { backupOf, isOfService, snapshotOfBackup } from "../../service/backup.ts";
 import { serviceMachine } from "../../service/machine.ts";
+import { saveBackup } from "../../shell/backups/backup-file.ts";
+import { replay } from "../../shell/backups/replay-stored.ts";
+import type { Stored } from "../../shell/backups/salvage.ts";
+import { readStored } from "../../shell/backups/salvage.ts";
 import { isReserved } from "../../shell/identity/record.ts";
-import { replay } from "../../shell/replica/replay-stored.ts";
-import { saveBackup } from "../../shell/storage/backup.ts";
 import { fail } from "../../shell/storage/errors.ts";
-import type { Stored } from "../../shell/storage/salvage.ts";
-import { readStored } from "../../shell/storage/salvage.ts";
 import { SnapshotError } from "../../state-machine/index.ts";
 import { positional, textFlag } from "../common/flags.ts";
 import { asUsageError } from "../common/storage-error.ts";

@@ -4,7 +4,7 @@
  */
 
 import { Failed, type PromiseClient, Unknown } from "../../service/client/index.ts";
-import { memberIds } from "../../shell/participation/names.ts";
+import { memberIds } from "../../shell/base/names.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import type { ClientContext } from "./client-command.ts";
 

@@ -3,7 +3,7 @@ import * as Argument from "effect/cli/Argument";
 import * as Flag from "effect/cli/Flag";
 import { isMember, isVoter } from "../../kernel/index.ts";
 import { Failed, type PromiseClient } from "../../service/client/index.ts";
-import { memberIds } from "../../shell/participation/names.ts";
+import { memberIds } from "../../shell/base/names.ts";
 import { UsageError } from "../common/exit-codes.ts";
 import { positional } from "../common/flags.ts";
 import { type Member, parseMember } from "../common/member-text.ts";

@@ -2,7 +2,7 @@
 
 import { isMember, isVoter } from "../../kernel/index.ts";
 import { withCommands } from "../../service/api/advice.ts";
-import { removalText } from "../../shell/interfaces/status.ts";
+import { removalText } from "../../shell/base/status.ts";
 import { awaitingBootstrapText } from "../../shell/participation/messages.ts";
 import { expiryWarning } from "../../shell/transport/certificates.ts";
 import { bytesText } from "../common/bytes.ts";

@@ -1,5 +1,5 @@
 /** A damaged data directory or backup is bad input, and no internal error. */
-import { StorageError } from "../../shell/interfaces/errors.ts";
+import { StorageError } from "../../shell/base/errors.ts";
 import { UsageError } from "./exit-codes.ts";
 
 export function asUsageError(error: unknown): never {

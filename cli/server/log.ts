@@ -1,7 +1,7 @@
 /** The log of a server: one line an event, for people or for programs. */
 
 import { withCommands } from "../../service/api/advice.ts";
-import type { Logger, LogLevel } from "../../shell/interfaces/log.ts";
+import type { Logger, LogLevel } from "../../shell/base/log.ts";
 import { writeLog } from "../common/process-exit.ts";
 
 /** The forms of a log. */

@@ -1,12 +1,12 @@
 /** Operations on the cluster itself: its members (thesis §4), leadership, snapshots. */
 import * as Effect from "effect/Effect";
 import { type Configuration, isMember, isVoter, type ServerId } from "../../kernel/index.ts";
+import { effectOf } from "../../shell/api/effect-server.ts";
+import type { Refused, RequestError } from "../../shell/base/errors.ts";
+import { returningNames } from "../../shell/base/names.ts";
 import { successorOf } from "../../shell/driver/successors.ts";
-import { effectOf } from "../../shell/embed/effect-server.ts";
-import type { Refused, RequestError } from "../../shell/interfaces/errors.ts";
 import type { MemberOptions } from "../../shell/interfaces/membership.ts";
-import { returningNames } from "../../shell/participation/names.ts";
-import { inDoubt } from "../../shell/runtime/member-attempt.ts";
+import { inDoubt } from "../../shell/members/member-attempt.ts";
 import { parseAddress } from "../../shell/transport/options.ts";
 import { VERSION } from "../../shell/version.ts";
 import { backupOf } from "../backup.ts";

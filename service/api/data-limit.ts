@@ -5,13 +5,13 @@
  */
 
 import * as Effect from "effect/Effect";
-import { effectOf } from "../../shell/embed/effect-server.ts";
-import type { RequestError } from "../../shell/interfaces/errors.ts";
-import { type LogFunction, throttled } from "../../shell/interfaces/log.ts";
-import { MAX_SNAPSHOT_BYTES } from "../../shell/interfaces/snapshot-source.ts";
-import type { Result } from "../../shell/interfaces/task.ts";
-import { heapLimit, roomForData } from "../../shell/metrics/heap-rule.ts";
-import type { PlainServer } from "../../shell/runtime/plain-server.ts";
+import { effectOf } from "../../shell/api/effect-server.ts";
+import type { RequestError } from "../../shell/base/errors.ts";
+import { type LogFunction, throttled } from "../../shell/base/log.ts";
+import { MAX_SNAPSHOT_BYTES } from "../../shell/base/snapshot-source.ts";
+import type { Result } from "../../shell/base/task.ts";
+import { heapLimit, roomForData } from "../../shell/memory/heap-rule.ts";
+import type { PlainServer } from "../../shell/server/plain-server.ts";
 import { sessionOf } from "../../state-machine/session-table.ts";
 import type { ClusterResponse, ClusterState } from "../machines/cluster.ts";
 import { mostSizeOf, sizeOf } from "../machines/data-size.ts";

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
-import { chunksOfText } from "../../shell/interfaces/snapshot-source.ts";
+import { chunksOfText } from "../../shell/base/snapshot-source.ts";
 import type { IsAllowedHost } from "./allowed-hosts.ts";
 import { type Authorize, tokenHash } from "./auth.ts";
 import { limited } from "./batch.ts";

@@ -2,11 +2,11 @@
 
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
-import type { Server } from "../../shell/embed/effect-server.ts";
-import type { RequestError } from "../../shell/interfaces/errors.ts";
+import type { Server } from "../../shell/api/effect-server.ts";
+import type { RequestError } from "../../shell/base/errors.ts";
+import { removalText } from "../../shell/base/status.ts";
 import type { PeerRequests } from "../../shell/interfaces/link.ts";
-import { removalText } from "../../shell/interfaces/status.ts";
-import type { PlainServer } from "../../shell/runtime/plain-server.ts";
+import type { PlainServer } from "../../shell/server/plain-server.ts";
 import type { Address, ClusterResponse, ClusterState } from "../machines/cluster.ts";
 import type { KeyValueResponse, KeyValueState } from "../machines/key-value.ts";
 import type { KeyValueLimits } from "../machines/key-value-command.ts";

@@ -1,8 +1,8 @@
 /** Operations on keys, and sessions for them. */
 
 import * as Effect from "effect/Effect";
-import { effectOf } from "../../shell/embed/effect-server.ts";
-import { readAcrossHandover } from "../../shell/runtime/handover.ts";
+import { effectOf } from "../../shell/api/effect-server.ts";
+import { readAcrossHandover } from "../../shell/calls/handover.ts";
 import { openSession } from "../../state-machine/index.ts";
 import type { ClusterState } from "../machines/cluster.ts";
 import { getKey, type KeyValueState, listKeys } from "../machines/key-value.ts";

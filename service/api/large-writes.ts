@@ -4,7 +4,7 @@
  * nobody else, and can still be dropped or shed.
  */
 import * as Effect from "effect/Effect";
-import { FifoSemaphore } from "../../shell/interfaces/fifo-semaphore.ts";
+import { FifoSemaphore } from "../../shell/base/fifo-semaphore.ts";
 import type { Answer } from "./handler.ts";
 import { LoadShedder } from "./load-shedder.ts";
 import { withPermits } from "./permits.ts";

@@ -1,5 +1,5 @@
 import * as Effect from "effect/Effect";
-import type { FifoSemaphore } from "../../shell/interfaces/fifo-semaphore.ts";
+import type { FifoSemaphore } from "../../shell/base/fifo-semaphore.ts";
 
 /** Runs `effect` once `amount` of `permits` is free. An amount above their maximum runs alone. */
 export function withPermits<A, E>(

@@ -2,7 +2,7 @@
 import * as Cause from "effect/Cause";
 import * as Schema from "effect/Schema";
 import type { ServerId } from "../../kernel/index.ts";
-import type { Refused, RequestError } from "../../shell/interfaces/errors.ts";
+import type { Refused, RequestError } from "../../shell/base/errors.ts";
 import { withCommands } from "./advice.ts";
 import type { Operation, ProblemDetails } from "./operations.ts";
 

@@ -1,7 +1,7 @@
 /** Operational endpoints: health and readiness probes, metrics, and the API description. */
 import * as Effect from "effect/Effect";
-import { effectOf } from "../../shell/embed/effect-server.ts";
-import type { Route } from "../../shell/interfaces/status.ts";
+import { effectOf } from "../../shell/api/effect-server.ts";
+import type { Route } from "../../shell/base/status.ts";
 import { whyNotBack } from "../../shell/participation/messages.ts";
 import { PROTOCOL_VERSION } from "../../shell/transport/frames.ts";
 import { VERSION } from "../../shell/version.ts";

@@ -9,7 +9,7 @@ import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
 import * as Effect from "effect/Effect";
 import type * as Scope from "effect/Scope";
-import { parsedJson } from "../../shell/interfaces/error-message.ts";
+import { parsedJson } from "../../shell/base/error-message.ts";
 import { LEADER_HEADER } from "../api/operations.ts";
 import type { Attempt } from "./outcome.ts";
 

@@ -6,7 +6,7 @@
  * than its least number only while the cluster takes few writes between two uses of a session.
  */
 import * as Effect from "effect/Effect";
-import { FifoSemaphore } from "../../shell/interfaces/fifo-semaphore.ts";
+import { FifoSemaphore } from "../../shell/base/fifo-semaphore.ts";
 import { withPermits } from "../api/permits.ts";
 
 /** So many writes between two uses of a session may have used a tenth of the table. */

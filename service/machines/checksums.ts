@@ -7,8 +7,8 @@
  * command from one of its snapshots has no checksum, so any repetition counts as a retry.
  */
 import { crc32 } from "node:zlib";
-import { parsedJson } from "../../shell/interfaces/error-message.ts";
-import { NOTES, type Notes } from "../../shell/replica/snapshot-notes.ts";
+import { parsedJson } from "../../shell/base/error-message.ts";
+import { NOTES, type Notes } from "../../shell/snapshots/snapshot-notes.ts";
 import {
   parseSessionCommand,
   SnapshotError,

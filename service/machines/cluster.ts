@@ -13,7 +13,7 @@
  */
 
 import type { ServerId } from "../../kernel/index.ts";
-import { partsReaderOf, restoreBy } from "../../shell/replica/restore-in-parts.ts";
+import { partsReaderOf, restoreBy } from "../../shell/snapshots/restore-in-parts.ts";
 import {
   type JsonLike,
   type SessionOptions,

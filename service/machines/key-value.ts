@@ -3,7 +3,7 @@
  * nearly everything with the old one. So it costs O(log n) for n keys, and the old state stays
  * valid.
  */
-import { restoreBy } from "../../shell/replica/restore-in-parts.ts";
+import { restoreBy } from "../../shell/snapshots/restore-in-parts.ts";
 import { type Applied, continuedAbove, type StateMachine } from "../../state-machine/index.ts";
 import { Cursor } from "./cursor.ts";
 import { type Item, noItems } from "./items.ts";

@@ -2,7 +2,7 @@
  * Reads a snapshot of `withSessions` in parts. Its last field is the snapshot of the machine
  * inside, as a JSON string. That is nearly all of the text, so it is unescaped piece by piece.
  */
-import { parsedJson } from "../../shell/interfaces/error-message.ts";
+import { parsedJson } from "../../shell/base/error-message.ts";
 import { endOfCharacter, type Sessions, SnapshotError } from "../../state-machine/index.ts";
 import { readSessions } from "../../state-machine/session-snapshot.ts";
 import { type Cursor, isEscaped } from "./cursor.ts";

@@ -7,9 +7,9 @@ import {
   type Term,
 } from "../../kernel/index.ts";
 import { silenceIfPromise } from "../../state-machine/unhandled-rejection.ts";
-import { messageOf } from "../interfaces/error-message.ts";
-import { type LogFunction, LogThrottle } from "../interfaces/log.ts";
-import { nameOf } from "../participation/names.ts";
+import { messageOf } from "../base/error-message.ts";
+import { type LogFunction, LogThrottle } from "../base/log.ts";
+import { nameOf } from "../base/names.ts";
 
 /** Called when another server leads, with its name, or when none is known, with null. */
 export type OnLeader = (leaderId: ServerId | null, term: Term) => void;

@@ -33,15 +33,15 @@ import type {
   State,
   Term,
 } from "../../kernel/index.ts";
-import { OutcomeUnknown, Stopped } from "../interfaces/errors.ts";
+import type { Diagnosis } from "../base/codes.ts";
+import { OutcomeUnknown, Stopped } from "../base/errors.ts";
+import type { Count, View } from "../base/view.ts";
+import { deliver, type ServerRequest } from "../calls/requests.ts";
 import type { StepJournal } from "../interfaces/journal.ts";
-import type { Count, View } from "../interfaces/view.ts";
-import type { Outcome } from "../outcomes/apply-entry.ts";
-import type { Diagnosis } from "../participation/codes.ts";
+import type { Outcome } from "../machine/apply-entry.ts";
 import type { Permissions } from "../participation/participation.ts";
 import { Assumptions, type MachineProgress, type Place } from "./assumptions.ts";
 import type { Boot, DriverOptions } from "./driver-io.ts";
-import { deliver, type ServerRequest } from "./requests.ts";
 
 type Stepped<S, R> = HostResult<ServerRequest<S, R>, Outcome<R> | undefined>;
 

@@ -18,23 +18,23 @@ import type { HeapRoom } from "../../state-machine/heap-room.ts";
 import type { StateMachine } from "../../state-machine/index.ts";
 import type { Sealer } from "../../state-machine/seals/sealer.ts";
 import type { SnapshotTrials } from "../../state-machine/snapshot-trials.ts";
-import type { AddressBook } from "../identity/address-book.ts";
+import type { Diagnosis } from "../base/codes.ts";
+import type { StorageError } from "../base/errors.ts";
+import type { LogFunction } from "../base/log.ts";
+import type { Timing } from "../base/timers.ts";
+import type { ServerRequest } from "../calls/requests.ts";
 import type { Admission } from "../interfaces/admission.ts";
-import type { StorageError } from "../interfaces/errors.ts";
-import type { LogFunction } from "../interfaces/log.ts";
 import type { ReplicaReport } from "../interfaces/replica-report.ts";
 import type { PeerRegistry, SnapshotFiles } from "../interfaces/store.ts";
-import type { Timing } from "../interfaces/timers.ts";
-import type { Restored } from "../outcomes/apply-entry.ts";
-import type { Diagnosis } from "../participation/codes.ts";
-import type { ReceivedSnapshot } from "../runtime/snapshot-receiving.ts";
+import type { Restored } from "../machine/apply-entry.ts";
+import type { Installed, MachineDisk } from "../machine/machine-disk.ts";
+import type { Subscriptions } from "../machine/subscriptions.ts";
+import type { AddressBook } from "../members/address-book.ts";
+import type { SnapshotPolicy } from "../snapshots/snapshot-policy.ts";
+import type { ReceivedSnapshot } from "../snapshots/snapshot-receiving.ts";
+import type { SnapshotInput } from "../snapshots/snapshot-scheduler.ts";
 import type { OnLeader } from "./announcements.ts";
-import type { Installed, MachineDisk } from "./machine-disk.ts";
 import type { SwitchedOff } from "./protections.ts";
-import type { ServerRequest } from "./requests.ts";
-import type { SnapshotPolicy } from "./snapshot-policy.ts";
-import type { SnapshotInput } from "./snapshots.ts";
-import type { Subscriptions } from "./subscriptions.ts";
 
 export type Input<S, R> =
   | { readonly kind: "event"; readonly event: Event }

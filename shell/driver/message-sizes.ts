@@ -1,9 +1,9 @@
 /** Fits a server's commands and batches into the messages of its link. */
 import type { KernelConfig } from "../../kernel/index.ts";
+import type { LogFunction } from "../base/log.ts";
 import { MAX_RECORD_CHARS } from "../identity/record.ts";
 import type { Link } from "../interfaces/link.ts";
-import type { LogFunction } from "../interfaces/log.ts";
-import { MAX_HEADER_CHARS } from "../outcomes/sessions.ts";
+import { MAX_HEADER_CHARS } from "../machine/sessions.ts";
 
 type Limited = Pick<Link, "maxMessageBytes">;
 

@@ -2,32 +2,32 @@
 
 import type { ServerId } from "../../kernel/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
-import { roomForLog } from "../metrics/heap-rule.ts";
-import { beginningOf } from "../outcomes/apply-entry.ts";
-import { Replica } from "../outcomes/replica.ts";
-import { resumeStored, settingsOf } from "../outcomes/replica-state.ts";
+import type { TimeoutsHost } from "../calls/request-timeouts.ts";
+import { beginningOf } from "../machine/apply-entry.ts";
+import { Judge } from "../machine/judge.ts";
+import { Monitor } from "../machine/monitor.ts";
+import type { RebuildHost } from "../machine/rebuild.ts";
+import { Rebuild } from "../machine/rebuild.ts";
+import { Replica } from "../machine/replica.ts";
+import { resumeStored, settingsOf } from "../machine/replica-state.ts";
+import { Sealing } from "../machine/sealing.ts";
+import { Fitness } from "../members/fitness.ts";
+import { LastHeard } from "../members/last-heard.ts";
+import { Removals } from "../members/removals.ts";
+import { roomForLog } from "../memory/heap-rule.ts";
 import { Permissions } from "../participation/participation.ts";
-import { Monitor } from "../replica/monitor.ts";
-import { restored } from "../replica/snapshot-contents.ts";
+import { restored } from "../snapshots/snapshot-contents.ts";
+import { SnapshotMaker } from "../snapshots/snapshot-maker.ts";
+import { Snapshots } from "../snapshots/snapshot-scheduler.ts";
 import { Announcements } from "./announcements.ts";
 import { Applier } from "./applier.ts";
 import { AwakeClock } from "./awake-clock.ts";
 import type { CoreHost } from "./core.ts";
 import { Core } from "./core.ts";
 import type { Boot, DriverIo, DriverOptions } from "./driver-io.ts";
-import { Fitness } from "./fitness.ts";
 import { Health } from "./health.ts";
-import { Judge } from "./judge.ts";
-import { LastHeard } from "./last-heard.ts";
 import { oversizeReason } from "./message-sizes.ts";
-import type { RebuildHost } from "./rebuild.ts";
-import { Rebuild } from "./rebuild.ts";
-import { Removals } from "./removals.ts";
 import { RequestBatcher } from "./request-batcher.ts";
-import type { TimeoutsHost } from "./request-timeouts.ts";
-import { Sealing } from "./sealing.ts";
-import { SnapshotMaker } from "./snapshot-maker.ts";
-import { Snapshots } from "./snapshots.ts";
 
 export type DriverParts<S, R> = ReturnType<typeof driverPartsOf<S, R>>;
 

@@ -1,10 +1,10 @@
 /** Lists the protections that are off on this server, and logs each of them once. */
 import { versionOf } from "../../state-machine/version.ts";
+import type { LogFunction } from "../base/log.ts";
+import type { Protection, ProtectionOff } from "../base/status.ts";
+import type { View } from "../base/view.ts";
 import type { Admission } from "../interfaces/admission.ts";
-import type { LogFunction } from "../interfaces/log.ts";
-import type { Protection, ProtectionOff } from "../interfaces/status.ts";
-import type { View } from "../interfaces/view.ts";
-import type { Monitor } from "../replica/monitor.ts";
+import type { Monitor } from "../machine/monitor.ts";
 
 /** What can happen without each protection. */
 export const RISKS: Readonly<Record<Protection, string>> = {

@@ -1,7 +1,7 @@
 /** To whom a leader hands over (thesis §3.10). */
 
 import type { ServerId } from "../../kernel/index.ts";
-import type { PeerStatus, Status } from "../interfaces/status.ts";
+import type { PeerStatus, Status } from "../base/status.ts";
 
 /** The longest pause between two transfers by a leader that cannot serve, in election timeouts. */
 export const LONGEST_PAUSE = 256;

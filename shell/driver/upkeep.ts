@@ -9,7 +9,7 @@
 
 import type { Timing } from "../../host/index.ts";
 import type { LogIndex, Message } from "../../kernel/index.ts";
-import type { View } from "../interfaces/view.ts";
+import type { View } from "../base/view.ts";
 import type { Permissions } from "../participation/participation.ts";
 import type { AwakeClock } from "./awake-clock.ts";
 import type { Input } from "./driver-io.ts";

@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { type Durable, otherMembers, type ServerId } from "../../kernel/index.ts";
-import { digest } from "../interfaces/checksum.ts";
+import { digest } from "../base/checksum.ts";
 import { hasWritten } from "../interfaces/identity.ts";
 import type { PeerRegistry } from "../interfaces/store.ts";
 import { AdmissionController, type AdmissionHost } from "./admission-controller.ts";

@@ -1,5 +1,6 @@
 /** The state of the admission protocol in one server, and its input. */
 import type { Configuration, ServerId } from "../../kernel/index.ts";
+import { isLaterId } from "../base/names.ts";
 import {
   type Credentials,
   type DataIdentity,
@@ -7,7 +8,6 @@ import {
   type StoredIdentity,
   valueFor,
 } from "../interfaces/identity.ts";
-import { isLaterId } from "../participation/names.ts";
 import type { Blank } from "./bootstrap.ts";
 
 /** The state of one server. Only `stored` and `data` outlive a restart. */

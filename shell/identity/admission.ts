@@ -7,6 +7,8 @@
  * server expels no running member.
  */
 import { isQuorum, noConfiguration, otherMembers, type ServerId } from "../../kernel/index.ts";
+import { type Diagnosis, within } from "../base/codes.ts";
+import { idsOf, isLaterId, nameOf, numberOf } from "../base/names.ts";
 import {
   type ClusterIdentity,
   type Credentials,
@@ -18,9 +20,7 @@ import {
   type StoredIdentity,
   valueFor,
 } from "../interfaces/identity.ts";
-import { type Diagnosis, within } from "../participation/codes.ts";
 import { RESTORE, replaceAdvice, returnAdvice, TWO_CLUSTERS } from "../participation/messages.ts";
-import { idsOf, isLaterId, nameOf, numberOf } from "../participation/names.ts";
 import {
   type AdmissionState,
   awaitsId,

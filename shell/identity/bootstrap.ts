@@ -12,6 +12,7 @@
  * So does an empty bootstrap member that finds a running cluster, which has never known it.
  */
 import type { ServerId } from "../../kernel/index.ts";
+import { nameOf } from "../base/names.ts";
 import {
   type ClusterIdentity,
   type Credentials,
@@ -19,7 +20,6 @@ import {
   type StoredIdentity,
   valueFor,
 } from "../interfaces/identity.ts";
-import { nameOf } from "../participation/names.ts";
 
 /** The volatile bootstrap state of a blank server. */
 export interface Blank {

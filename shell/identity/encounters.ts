@@ -1,8 +1,8 @@
 /** What a server remembers of its latest meetings with its peers. Times are in milliseconds. */
 import type { LogIndex, ServerId } from "../../kernel/index.ts";
+import type { Diagnosis } from "../base/codes.ts";
+import { idsOf, nameOf } from "../base/names.ts";
 import type { Credentials, DataIdentity, PeerRefusal } from "../interfaces/identity.ts";
-import type { Diagnosis } from "../participation/codes.ts";
-import { idsOf, nameOf } from "../participation/names.ts";
 import { isPastOf } from "./lineage.ts";
 
 export interface Admitted {

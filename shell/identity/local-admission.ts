@@ -4,6 +4,8 @@
  * mistake left is a new store under an old name, which every peer that has met the old one refuses.
  */
 import type { Durable, ServerId } from "../../kernel/index.ts";
+import type { Diagnosis } from "../base/codes.ts";
+import type { LogFunction } from "../base/log.ts";
 import type { Admission, IdentityRecords } from "../interfaces/admission.ts";
 import {
   type Credentials,
@@ -11,9 +13,7 @@ import {
   type PeerRefusal,
   valueFor,
 } from "../interfaces/identity.ts";
-import type { LogFunction } from "../interfaces/log.ts";
 import type { PeerRegistry } from "../interfaces/store.ts";
-import type { Diagnosis } from "../participation/codes.ts";
 import { refusalText } from "./admission-controller.ts";
 
 export class LocalAdmission implements Admission {

@@ -9,8 +9,8 @@
  * committed entries. So it stays out until the accuser is shown to be a stray.
  */
 import { isQuorum, isVoter, otherMembers, type ServerId } from "../../kernel/index.ts";
+import type { Diagnosis } from "../base/codes.ts";
 import { type DataIdentity, valueFor } from "../interfaces/identity.ts";
-import type { Diagnosis } from "../participation/codes.ts";
 import { replaceAdvice } from "../participation/messages.ts";
 import { type AdmissionState, hasNothingToLose, type Peer, without } from "./admission-state.ts";
 import { commonWrites, descendsFrom, haveForked, missingWrites } from "./lineage.ts";

@@ -6,8 +6,8 @@
  * one, and nobody will. If one of them had a term, the others return to the old directory.
  */
 import type { ServerId } from "../../kernel/index.ts";
+import type { Diagnosis } from "../base/codes.ts";
 import { type ClusterIdentity, hasWritten, valueFor } from "../interfaces/identity.ts";
-import type { Diagnosis } from "../participation/codes.ts";
 import { replaceAdvice } from "../participation/messages.ts";
 import { type AdmissionState, type Peer, without } from "./admission-state.ts";
 

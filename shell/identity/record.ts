@@ -26,7 +26,7 @@ export interface IdentityRecord {
   readonly floor?: number;
   /** The new addresses of these members. */
   readonly addresses?: Readonly<Record<ServerId, string>>;
-  /** A record of the ledger, which `outcomes/ledger.ts` reads. */
+  /** A record of the ledger, which `machine/ledger.ts` reads. */
   readonly ledger?: unknown;
 }
 

@@ -1,9 +1,9 @@
 /** What a server concludes from a peer whose cluster comes from another restore than its own. */
 import type { ServerId } from "../../kernel/index.ts";
+import type { Diagnosis } from "../base/codes.ts";
+import { nameOf } from "../base/names.ts";
 import { valueFor } from "../interfaces/identity.ts";
-import type { Diagnosis } from "../participation/codes.ts";
 import { returnAdvice, TWO_CLUSTERS } from "../participation/messages.ts";
-import { nameOf } from "../participation/names.ts";
 import type { AdmissionState, Peer } from "./admission-state.ts";
 
 /**

@@ -16,7 +16,7 @@ import {
   type Snapshot,
   type State,
 } from "../../kernel/index.ts";
-import { checksumOf } from "../interfaces/checksum.ts";
+import { checksumOf } from "../base/checksum.ts";
 import type { Introduction, StoredIdentity } from "../interfaces/identity.ts";
 import { RESTORE } from "../participation/messages.ts";
 

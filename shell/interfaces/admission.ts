@@ -3,7 +3,7 @@
  * has them all, and `LocalAdmission` is a whole stand-in for servers in one process.
  */
 import type { Durable, Entry, LogIndex, ServerId, State, Term } from "../../kernel/index.ts";
-import type { Diagnosis } from "../participation/codes.ts";
+import type { Diagnosis } from "../base/codes.ts";
 import type { Fact } from "../participation/participation.ts";
 import type { Credentials, MemberAddress, PeerRefusal } from "./identity.ts";
 

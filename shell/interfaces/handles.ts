@@ -7,11 +7,11 @@ import * as Context from "effect/Context";
 import type * as Effect from "effect/Effect";
 import type * as Scope from "effect/Scope";
 import type { ServerId } from "../../kernel/index.ts";
-import type { Clock } from "./clock.ts";
-import type { StorageError, TransportError } from "./errors.ts";
+import type { Clock } from "../base/clock.ts";
+import type { StorageError, TransportError } from "../base/errors.ts";
+import type { LogFunction } from "../base/log.ts";
 import type { StepJournal } from "./journal.ts";
 import type { Link, Receiver } from "./link.ts";
-import type { LogFunction } from "./log.ts";
 import type { Store } from "./store.ts";
 
 /** What decides whether a server may start without data. */

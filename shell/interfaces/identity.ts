@@ -3,7 +3,7 @@
  * nothing, and that all servers descend from one bootstrap. These types let servers check both.
  */
 import type { LogIndex, ServerId } from "../../kernel/index.ts";
-import type { ErrorCode } from "../participation/codes.ts";
+import type { ErrorCode } from "../base/codes.ts";
 
 /** A run of a server, and the number of durable writes when it began. */
 export interface RunStart {

@@ -3,15 +3,15 @@
  * tests. Messages may be lost, late, repeated and out of order, but nobody may change one.
  */
 import type { InstallSnapshotRequest, Message, ServerId } from "../../kernel/index.ts";
+import type { OutcomeUnknown } from "../base/errors.ts";
+import { TransportError } from "../base/errors.ts";
+import type { LogFunction } from "../base/log.ts";
+import type { SnapshotSource } from "../base/snapshot-source.ts";
+import type { Counters } from "../base/status.ts";
+import type { Task } from "../base/task.ts";
 import type { PeerAdmission } from "./admission.ts";
-import type { OutcomeUnknown } from "./errors.ts";
-import { TransportError } from "./errors.ts";
-import type { LogFunction } from "./log.ts";
 import type { ReplicaReport } from "./replica-report.ts";
-import type { SnapshotSource } from "./snapshot-source.ts";
-import type { Counters } from "./status.ts";
 import type { PeerRegistry } from "./store.ts";
-import type { Task } from "./task.ts";
 
 /** An inbound event. */
 export type Received =

@@ -3,9 +3,9 @@
  * directory is one, and `memoryStorage` is a whole stand-in for tests.
  */
 import type { Durable, LogIndex, PersistEffect, ServerId, Snapshot } from "../../kernel/index.ts";
+import type { LogFunction } from "../base/log.ts";
+import type { SnapshotSource } from "../base/snapshot-source.ts";
 import type { DataIdentity, StoredIdentity } from "./identity.ts";
-import type { LogFunction } from "./log.ts";
-import type { SnapshotSource } from "./snapshot-source.ts";
 
 /** Where a server keeps its identity. */
 export interface IdentityStore {

@@ -1,10 +1,11 @@
 /** The metrics of a server: its status, its counters, and those of its transport. */
-import type { Counters, Status } from "../interfaces/status.ts";
+
+import { tagOfMessage } from "../base/codes.ts";
+import type { Counters, Status } from "../base/status.ts";
 import type { DiskUsage } from "../interfaces/store.ts";
-import { tagOfMessage } from "../participation/codes.ts";
+import type { HeapUse } from "../memory/heap-watch.ts";
 import { VERSION } from "../version.ts";
 import { type Durations, Exposition } from "./exposition.ts";
-import type { HeapUse } from "./heap-watch.ts";
 
 /** What a server can run out of. Each gives null if it is not known. */
 export interface Resources {

@@ -3,8 +3,8 @@
  * it. They stand here because several checks report the same condition.
  */
 import type { Configuration, ServerId } from "../../kernel/index.ts";
-import type { Diagnosis } from "./codes.ts";
-import { isReturning, nameOf } from "./names.ts";
+import type { Diagnosis } from "../base/codes.ts";
+import { isReturning, nameOf } from "../base/names.ts";
 
 /** For a blank server that waits for the bootstrap members in `awaits`. */
 export function awaitingBootstrapText(

@@ -1,7 +1,7 @@
 /** What is known of one run of a command of `sqliteMachine`. */
 import type { StatementSync } from "node:sqlite";
-import { localCauseOf } from "../outcomes/shared-failure.ts";
-import { type Strictness, StrictRefusal } from "../outcomes/strictness.ts";
+import { localCauseOf } from "../machine/shared-failure.ts";
+import { type Strictness, StrictRefusal } from "../machine/strictness.ts";
 import { DropWatch } from "./sqlite-drops.ts";
 
 const SQLITE_FULL = 13;

@@ -3,8 +3,8 @@
  * or replaced its functions. Nor do virtual tables, which commands can leave inconsistent.
  */
 import { statSync } from "node:fs";
-import { messageOf } from "../interfaces/error-message.ts";
-import { isLocal } from "../outcomes/shared-failure.ts";
+import { messageOf } from "../base/error-message.ts";
+import { isLocal } from "../machine/shared-failure.ts";
 import { Damaged } from "../storage/errors.ts";
 import { literal, type SlowReader, slowReader, withFunctions } from "./sqlite-thread.ts";
 

@@ -5,7 +5,7 @@
  */
 import { closeSync, existsSync, openSync, readSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { unlessThrows } from "../interfaces/error-message.ts";
+import { unlessThrows } from "../base/error-message.ts";
 import { fail, MAKE_ROOM } from "../storage/errors.ts";
 import { replaceFile, sizeOf, syncPath } from "../storage/files.ts";
 import { freeBytes, reserveFor } from "../storage/room.ts";

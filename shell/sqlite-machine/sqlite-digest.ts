@@ -8,7 +8,7 @@ import { createHash, type Hash } from "node:crypto";
 import { DatabaseSync } from "node:sqlite";
 import { rounded } from "../../state-machine/seals/hashes.ts";
 import type { RangeDigest } from "../../state-machine/stored-machine.ts";
-import { messageOf } from "../interfaces/error-message.ts";
+import { messageOf } from "../base/error-message.ts";
 import { type Cell, countOf, endOf, quoted, rowsAfter, textOfCell } from "./sqlite-rows.ts";
 import { nameOf, tokensOf } from "./sqlite-tokens.ts";
 

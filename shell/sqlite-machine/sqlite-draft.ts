@@ -2,9 +2,9 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { messageOf } from "../interfaces/error-message.ts";
-import { StorageError } from "../interfaces/errors.ts";
-import { tagged } from "../participation/codes.ts";
+import { tagged } from "../base/codes.ts";
+import { messageOf } from "../base/error-message.ts";
+import { StorageError } from "../base/errors.ts";
 import { diagnose, fail } from "../storage/errors.ts";
 import { removeDatabase } from "./sqlite-image.ts";
 

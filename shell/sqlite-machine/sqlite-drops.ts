@@ -1,6 +1,6 @@
 /** `DROP TABLE` first deletes all rows, and so runs the `ON DELETE` of other tables. */
 import type { DatabaseSync } from "node:sqlite";
-import { StrictRefusal } from "../outcomes/strictness.ts";
+import { StrictRefusal } from "../machine/strictness.ts";
 import { quoted } from "./sqlite-rows.ts";
 import { TO_MIGRATE } from "./sqlite-rules.ts";
 import { nameOf, tokensOf } from "./sqlite-tokens.ts";

@@ -4,9 +4,9 @@
  */
 
 import { constants, DatabaseSync, type StatementSync } from "node:sqlite";
-import { unlessThrows } from "../interfaces/error-message.ts";
-import { localCauseOf } from "../outcomes/shared-failure.ts";
-import { StrictRefusal } from "../outcomes/strictness.ts";
+import { unlessThrows } from "../base/error-message.ts";
+import { localCauseOf } from "../machine/shared-failure.ts";
+import { StrictRefusal } from "../machine/strictness.ts";
 import { type Attempt, isFull, NeedsClock } from "./sqlite-attempt.ts";
 import { DATE_FUNCTIONS, replaceDateFunctions } from "./sqlite-clock.ts";
 import { cutAtDrops, reachedBy } from "./sqlite-drops.ts";

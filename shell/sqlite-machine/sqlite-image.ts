@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { backup, DatabaseSync } from "node:sqlite";
-import { messageOf } from "../interfaces/error-message.ts";
+import { messageOf } from "../base/error-message.ts";
 import { drainFile } from "../storage/drain-file.ts";
 import { Damaged } from "../storage/errors.ts";
 import { Flusher } from "../storage/files.ts";

@@ -1,7 +1,7 @@
 /** The tables that `sqliteMachine` keeps beside the program's, and foreign keys among them all. */
 
 import type { OpenedMachine } from "../../state-machine/index.ts";
-import { StrictRefusal } from "../outcomes/strictness.ts";
+import { StrictRefusal } from "../machine/strictness.ts";
 import { fail, OTHER_RELEASE } from "../storage/errors.ts";
 import type { OwnConnection } from "./sqlite-guard.ts";
 

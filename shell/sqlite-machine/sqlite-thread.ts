@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { DatabaseSync, type SQLOutputValue } from "node:sqlite";
 import { Worker } from "node:worker_threads";
-import { messageOf } from "../interfaces/error-message.ts";
+import { messageOf } from "../base/error-message.ts";
 
 export type Row = Readonly<Record<string, SQLOutputValue>>;
 

@@ -1,16 +1,10 @@
 /** The errors of a storage. Each says what is wrong, where, and what an operator can do. */
 
 import { SnapshotError } from "../../state-machine/state-machine.ts";
-import { messageOf } from "../interfaces/error-message.ts";
-import { JournalError, StorageError } from "../interfaces/errors.ts";
-import { localCauseOf } from "../outcomes/shared-failure.ts";
-import {
-  CodedError,
-  type Diagnosis,
-  type ErrorCode,
-  isCode,
-  tagged,
-} from "../participation/codes.ts";
+import { CodedError, type Diagnosis, type ErrorCode, isCode, tagged } from "../base/codes.ts";
+import { messageOf } from "../base/error-message.ts";
+import { JournalError, StorageError } from "../base/errors.ts";
+import { localCauseOf } from "../machine/shared-failure.ts";
 import { RESTORE } from "../participation/messages.ts";
 
 /** What to do. A plain text has no code: it is for a wrong argument of a tool, for example. */

@@ -18,7 +18,7 @@ import {
 } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname, isAbsolute, join, resolve, sep } from "node:path";
-import { unlessThrows } from "../interfaces/error-message.ts";
+import { unlessThrows } from "../base/error-message.ts";
 
 /**
  * Makes a directory and its parents if they do not exist, and their names durable. One that exists

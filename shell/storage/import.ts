@@ -10,7 +10,7 @@ import {
   type Snapshot,
   validateDurable,
 } from "../../kernel/index.ts";
-import { messageOf } from "../interfaces/error-message.ts";
+import { messageOf } from "../base/error-message.ts";
 import { importedIncarnation } from "../interfaces/owner-name.ts";
 import { databasePath } from "./database.ts";
 import { firstDataEntry } from "./empty-directory.ts";

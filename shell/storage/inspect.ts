@@ -5,10 +5,10 @@
 
 import type { DatabaseSync } from "node:sqlite";
 import type { LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
+import { unlessThrows } from "../base/error-message.ts";
+import { nameOf, withNames } from "../base/names.ts";
 import { exclusionOf } from "../identity/admission.ts";
-import { unlessThrows } from "../interfaces/error-message.ts";
 import type { DiskUsage } from "../interfaces/store.ts";
-import { nameOf, withNames } from "../participation/names.ts";
 import {
   checkDatabase,
   type DatabaseFormat,

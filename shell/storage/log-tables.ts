@@ -5,8 +5,8 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import type { Entry, LogIndex, Payload } from "../../kernel/index.ts";
-import { checksumOf } from "../interfaces/checksum.ts";
-import { decodeBlock } from "../interfaces/entry-block.ts";
+import { checksumOf } from "../base/checksum.ts";
+import { decodeBlock } from "../base/entry-block.ts";
 import { fail, REPLACE, withErrorContext } from "./errors.ts";
 import { type FoundLog, type Meta, type MetaRow, ownerOf } from "./records.ts";
 

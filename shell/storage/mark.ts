@@ -6,7 +6,7 @@
  */
 import { closeSync, existsSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { checksumOf } from "../interfaces/checksum.ts";
+import { checksumOf } from "../base/checksum.ts";
 import { fail, REPLACE } from "./errors.ts";
 import { replaceFile, syncData, syncPath } from "./files.ts";
 import { type Identity, ownerOf } from "./records.ts";

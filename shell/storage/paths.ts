@@ -4,7 +4,7 @@
  */
 import { existsSync, realpathSync } from "node:fs";
 import { isAbsolute, resolve, sep } from "node:path";
-import { unlessThrows } from "../interfaces/error-message.ts";
+import { unlessThrows } from "../base/error-message.ts";
 
 /** `path`, from the present working directory. A bad path stays, for the caller to refuse. */
 export function absolutePath(path: string): string {

@@ -15,9 +15,9 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import type { ServerId } from "../../kernel/index.ts";
+import { checksumOf } from "../base/checksum.ts";
+import { unlessThrows } from "../base/error-message.ts";
 import { prunedRuns } from "../identity/lineage.ts";
-import { checksumOf } from "../interfaces/checksum.ts";
-import { unlessThrows } from "../interfaces/error-message.ts";
 import type { RunStart, StoredIdentity } from "../interfaces/identity.ts";
 import type { IdentityStore, PeerRegistry } from "../interfaces/store.ts";
 import { replaceAdvice } from "../participation/messages.ts";

@@ -1,7 +1,7 @@
 /** What all formats of the log share: the meta record, and the division of entries into blocks. */
 
 import type { Entry, LogIndex, ServerId, Snapshot, Term } from "../../kernel/index.ts";
-import { MAX_BLOCK_ENTRIES } from "../interfaces/entry-block.ts";
+import { MAX_BLOCK_ENTRIES } from "../base/entry-block.ts";
 
 export interface Identity {
   readonly cluster: string;

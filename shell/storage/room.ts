@@ -1,8 +1,8 @@
 /** Whether a disk can take an image, and still has room for the log. */
 
 import { statfsSync, statSync } from "node:fs";
-import { unlessThrows } from "../interfaces/error-message.ts";
-import { CodedError } from "../participation/codes.ts";
+import { CodedError } from "../base/codes.ts";
+import { unlessThrows } from "../base/error-message.ts";
 
 export const TOO_LITTLE_ROOM = "too little room for an image";
 

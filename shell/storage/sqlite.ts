@@ -3,7 +3,7 @@
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { initialDurable } from "../../kernel/index.ts";
-import type { StorageError } from "../interfaces/errors.ts";
+import type { StorageError } from "../base/errors.ts";
 import { Handle, type Start, Storage, type StoreSource } from "../interfaces/handles.ts";
 import { checkUnlocked } from "./database.ts";
 import { storageError } from "./errors.ts";

@@ -4,9 +4,9 @@ import * as Context from "effect/Context";
 import * as Effect from "effect/Effect";
 import * as Schedule from "effect/Schedule";
 import type { ServerId } from "../../kernel/index.ts";
-import type { TransportError } from "../interfaces/errors.ts";
-import type { LogFunction } from "../interfaces/log.ts";
-import { nameOf } from "../participation/names.ts";
+import type { TransportError } from "../base/errors.ts";
+import type { LogFunction } from "../base/log.ts";
+import { nameOf } from "../base/names.ts";
 import type { TlsOptions } from "./options.ts";
 
 const DAY = 86_400_000;

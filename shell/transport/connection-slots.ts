@@ -6,7 +6,7 @@
 
 import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
-import { unlessThrows } from "../interfaces/error-message.ts";
+import { unlessThrows } from "../base/error-message.ts";
 
 /** The key of a client: an IPv4 address, or the /64 network of an IPv6 address. */
 export function clientKeyOf(address = ""): string {

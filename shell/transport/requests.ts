@@ -5,10 +5,10 @@
 import type { Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import type { ServerId } from "../../kernel/index.ts";
-import { OutcomeUnknown, TransportError } from "../interfaces/errors.ts";
+import { OutcomeUnknown, TransportError } from "../base/errors.ts";
+import type { Cancel } from "../base/task.ts";
 import type { PeerRequest } from "../interfaces/link.ts";
 import { Dismissed, NotServed, QueueFull } from "../interfaces/link.ts";
-import type { Cancel } from "../interfaces/task.ts";
 import { decode, encode } from "./codec.ts";
 import { dial, endIfStalled } from "./dial.ts";
 import { FRAME, FrameReader, frame, readFrames } from "./frames.ts";

@@ -1,5 +1,5 @@
 /** The arguments and the answers of calls, as a report shows them. */
-import { messageOf } from "../../shell/interfaces/error-message.ts";
+import { messageOf } from "../../shell/base/error-message.ts";
 import { shown } from "../format.ts";
 
 export type Outcome = { readonly value: unknown } | { readonly error: unknown };

@@ -1,6 +1,6 @@
 /** What the test of an application is given. */
 import type { ServerId } from "../../kernel/index.ts";
-import type { EmbeddedServer } from "../../shell/embed/promise-server.ts";
+import type { EmbeddedServer } from "../../shell/api/promise-server.ts";
 
 type RemoteFunction<F> = F extends (...given: infer Given) => infer Result
   ? (...given: Given) => Promise<Awaited<Result>>

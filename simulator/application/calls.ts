@@ -1,7 +1,7 @@
 /** Calls from one simulated process to another: to a server's handlers, or to another system. */
 
-import { OutcomeUnknown, Stopped } from "../../shell/interfaces/errors.ts";
-import { copyOfResponse } from "../../shell/outcomes/apply-entry.ts";
+import { OutcomeUnknown, Stopped } from "../../shell/base/errors.ts";
+import { copyOfResponse } from "../../shell/machine/apply-entry.ts";
 import { isMistake } from "../mistakes.ts";
 import { breakable, isFailure, type Outcome } from "./answers.ts";
 import type { SimulatedNetwork } from "./network.ts";

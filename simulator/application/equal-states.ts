@@ -1,7 +1,7 @@
 /** Servers that have applied the same commands must have the same state, and a snapshot of it. */
 
 import { isDeepStrictEqual } from "node:util";
-import { messageOf } from "../../shell/interfaces/error-message.ts";
+import { messageOf } from "../../shell/base/error-message.ts";
 import type { Finding } from "../agreement.ts";
 import { diffExcerpts, shown } from "../format.ts";
 import type { AnyServer } from "./program-server.ts";

@@ -1,7 +1,7 @@
 /** Begins and ends the faults of an application's run. */
 import type { ServerId } from "../../kernel/index.ts";
 import { randomIntegers } from "../../lib/tables/random-numbers.ts";
-import type { LocalMessage } from "../../shell/embed/local-network.ts";
+import type { LocalMessage } from "../../shell/testing/local-network.ts";
 import type { Disturbance } from "./network.ts";
 import type { ApplicationFault } from "./plan.ts";
 import type { Recorder } from "./recorder.ts";

@@ -1,6 +1,6 @@
 /** The network of an application's run: between servers, and between them and all others. */
 import type { ServerId } from "../../kernel/index.ts";
-import { type LocalMessage, LocalNetwork } from "../../shell/embed/local-network.ts";
+import { type LocalMessage, LocalNetwork } from "../../shell/testing/local-network.ts";
 import { Chance } from "./chance.ts";
 import type { Recorder } from "./recorder.ts";
 import type { Process } from "./scheduler.ts";

@@ -1,6 +1,6 @@
 /** The options of an application's runs, and the faults and operations that are drawn from them. */
 import { randomIntegers } from "../../lib/tables/random-numbers.ts";
-import type { ServerOptions } from "../../shell/runtime/server-options.ts";
+import type { ServerOptions } from "../../shell/server/server-options.ts";
 import { assertKnownOptions } from "../../state-machine/known-options.ts";
 import { assertInteger } from "../options.ts";
 import {

@@ -4,9 +4,9 @@
  */
 
 import { inspect } from "node:util";
-import type { CallOptions, EmbeddedServer } from "../../shell/embed/promise-server.ts";
-import type { LeaderWork } from "../../shell/embed/while-leader.ts";
-import { OutcomeUnknown } from "../../shell/interfaces/errors.ts";
+import type { CallOptions, EmbeddedServer } from "../../shell/api/promise-server.ts";
+import type { LeaderWork } from "../../shell/api/while-leader.ts";
+import { OutcomeUnknown } from "../../shell/base/errors.ts";
 import { shown } from "../format.ts";
 import { isMistake } from "../mistakes.ts";
 import { callText, type Outcome, outcomeText } from "./answers.ts";

@@ -1,7 +1,7 @@
 /** `applicationProperty`: a whole application under faults, as a property of fast-check. */
 import * as fc from "fast-check";
-import { unlessThrows } from "../../shell/interfaces/error-message.ts";
-import { takeInitial } from "../../shell/outcomes/state-copies.ts";
+import { unlessThrows } from "../../shell/base/error-message.ts";
+import { takeInitial } from "../../shell/machine/state-copies.ts";
 import { textMachineOf } from "../../state-machine/command-codec.ts";
 import type {
   AppliedCommand,

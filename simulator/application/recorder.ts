@@ -1,6 +1,6 @@
 /** What a run of an application has done and found. */
 import { hash } from "node:crypto";
-import { messageOf } from "../../shell/interfaces/error-message.ts";
+import { messageOf } from "../../shell/base/error-message.ts";
 import { sourceLocationOf } from "../../state-machine/source-location.ts";
 import type { Finding } from "../agreement.ts";
 import type { Counts } from "../fault-injector.ts";

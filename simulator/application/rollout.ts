@@ -1,7 +1,7 @@
 /** A rolling deployment: the servers go from the release that runs today to the new one. */
 
 import type { ServerId } from "../../kernel/index.ts";
-import { unlessThrows } from "../../shell/interfaces/error-message.ts";
+import { unlessThrows } from "../../shell/base/error-message.ts";
 import type { TextMachine } from "../../state-machine/command-codec.ts";
 import type { Finding } from "../agreement.ts";
 import { textFormOf } from "../encoded-commands.ts";

@@ -2,10 +2,10 @@
 
 import { setMaxListeners } from "node:events";
 import type { ServerId } from "../../kernel/index.ts";
-import { LocalCluster } from "../../shell/embed/local-cluster.ts";
-import { OutcomeUnknown } from "../../shell/interfaces/errors.ts";
-import type { Logger } from "../../shell/interfaces/log.ts";
-import { copyOfResponse } from "../../shell/outcomes/apply-entry.ts";
+import { OutcomeUnknown } from "../../shell/base/errors.ts";
+import type { Logger } from "../../shell/base/log.ts";
+import { copyOfResponse } from "../../shell/machine/apply-entry.ts";
+import { LocalCluster } from "../../shell/testing/local-cluster.ts";
 import { snapshotParts } from "../../state-machine/index.ts";
 import { byValue } from "../../state-machine/snapshot-value.ts";
 import { textFormOf } from "../encoded-commands.ts";

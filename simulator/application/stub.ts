@@ -1,5 +1,5 @@
 /** The object through which one process calls the methods of another. */
-import { copyOfResponse } from "../../shell/outcomes/apply-entry.ts";
+import { copyOfResponse } from "../../shell/machine/apply-entry.ts";
 
 /** The names that lead to a method, such as `charges` and `create`. None for a bare function. */
 export type Path = readonly string[];

@@ -1,6 +1,6 @@
 /** Upgrades servers and rolls them back, and mends a rollback that came too late. */
 
-import type { Diagnosis } from "../../shell/participation/codes.ts";
+import type { Diagnosis } from "../../shell/base/codes.ts";
 import type { Deployment } from "../plan.ts";
 import type { Server } from "./cluster.ts";
 import { CRASH_KINDS, type FaultContext } from "./faults.ts";

@@ -4,7 +4,7 @@
  */
 
 import { isQuorum, type LogIndex, type ServerId } from "../../kernel/index.ts";
-import type { Diagnosis } from "../../shell/participation/codes.ts";
+import type { Diagnosis } from "../../shell/base/codes.ts";
 import { NEW_RECORD } from "../../state-machine/seals/record.ts";
 import type { Fault } from "../plan.ts";
 import type { Server } from "./cluster.ts";

@@ -2,8 +2,8 @@
 
 import { createHash } from "node:crypto";
 import { configurationOf, type ServerId } from "../../kernel/index.ts";
+import { tagOfMessage } from "../../shell/base/codes.ts";
 import type { Journal } from "../../shell/interfaces/handles.ts";
-import { tagOfMessage } from "../../shell/participation/codes.ts";
 import type { SessionResponse, Sessions } from "../../state-machine/index.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Finding } from "../agreement.ts";

@@ -1,10 +1,10 @@
 /** The parts of a bare driver that no schedule controls. They take no time, and never fail. */
 import type { ServerId, Snapshot } from "../../kernel/index.ts";
+import { StorageError } from "../../shell/base/errors.ts";
 import type { DriverIo, DriverOptions, Input } from "../../shell/driver/driver-io.ts";
-import { AddressBook } from "../../shell/identity/address-book.ts";
 import { LocalAdmission } from "../../shell/identity/local-admission.ts";
-import { StorageError } from "../../shell/interfaces/errors.ts";
 import type { PeerRegistry } from "../../shell/interfaces/store.ts";
+import { AddressBook } from "../../shell/members/address-book.ts";
 
 interface Server<S, R> {
   readonly id: ServerId;

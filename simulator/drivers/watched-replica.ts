@@ -3,8 +3,8 @@
  * machine, because the outcome of a command is final only when the replica releases it.
  */
 import type { ServerId } from "../../kernel/index.ts";
+import type { Diagnosis } from "../../shell/base/codes.ts";
 import type { DriverOptions } from "../../shell/driver/driver-io.ts";
-import type { Diagnosis } from "../../shell/participation/codes.ts";
 import type { Agreement } from "../agreement.ts";
 
 /** A state as the latest release of the machine sees it, and the snapshot of that. */

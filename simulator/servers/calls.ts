@@ -1,7 +1,7 @@
 /** The calls of clients and operators. Each answer is compared with what has really happened. */
 import type { ServerId } from "../../kernel/index.ts";
+import { nameOf, withNames } from "../../shell/base/names.ts";
 import type { MembersWanted } from "../../shell/index.ts";
-import { nameOf, withNames } from "../../shell/participation/names.ts";
 import type { Settled } from "../world/guest.ts";
 import { membersText } from "./committed-log.ts";
 import type { Computer } from "./computer.ts";

@@ -1,7 +1,7 @@
 /** Connects the clients of a plan to the servers, and keeps their history. */
 
+import type { Result } from "../../shell/base/task.ts";
 import type { RequestError } from "../../shell/index.ts";
-import type { Result } from "../../shell/interfaces/task.ts";
 import type { SessionResponse } from "../../state-machine/index.ts";
 import { byValue } from "../../state-machine/snapshot-value.ts";
 import { Client, type ClientEnvironment, type Operation } from "../client.ts";

@@ -4,8 +4,8 @@
  */
 
 import type { Configuration, LogIndex, ServerId } from "../../kernel/index.ts";
-import { checksumOf } from "../../shell/interfaces/checksum.ts";
-import { withNames } from "../../shell/participation/names.ts";
+import { checksumOf } from "../../shell/base/checksum.ts";
+import { withNames } from "../../shell/base/names.ts";
 import { byValue } from "../../state-machine/snapshot-value.ts";
 import { versionOf } from "../../state-machine/version.ts";
 import type { Machine, MachineChecker } from "../machine-checker.ts";

@@ -1,8 +1,8 @@
 /** What the kernels of one cluster have committed, and who has led. No shell is asked. */
 import type { Configuration, Entry, LogIndex, ServerId, Term } from "../../kernel/index.ts";
+import { nameOf } from "../../shell/base/names.ts";
 import { recordOf } from "../../shell/identity/record.ts";
-import { type Judge, ledgerRecordOf, outcomeRecordOf } from "../../shell/outcomes/ledger.ts";
-import { nameOf } from "../../shell/participation/names.ts";
+import { type Judge, ledgerRecordOf, outcomeRecordOf } from "../../shell/machine/ledger.ts";
 import { type Call, callOf, sentOf } from "./envelope.ts";
 import type { Stage } from "./stage.ts";
 

@@ -1,8 +1,8 @@
 /** The operator's procedures that change the members. Each goes on until it is committed. */
 import { isMember, type ServerId } from "../../kernel/index.ts";
 import type { Chance } from "../../lib/tables/chance.ts";
+import { idsOf, memberIds, nameOf } from "../../shell/base/names.ts";
 import type { CallOptions, MembersWanted } from "../../shell/index.ts";
-import { idsOf, memberIds, nameOf } from "../../shell/participation/names.ts";
 import { changeMembers, takeSnapshot } from "./calls.ts";
 import { membersText } from "./committed-log.ts";
 import { Computer } from "./computer.ts";

@@ -6,8 +6,8 @@
 import type { DatabaseSync } from "node:sqlite";
 import { deserialize, serialize } from "node:v8";
 import type { LogIndex } from "../../kernel/index.ts";
+import { unlessThrows } from "../../shell/base/error-message.ts";
 import type { EmbeddedServer } from "../../shell/index.ts";
-import { unlessThrows } from "../../shell/interfaces/error-message.ts";
 import type {
   Applied,
   SessionResponse,

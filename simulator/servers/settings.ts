@@ -1,9 +1,9 @@
 /** Draws the settings of a cluster, and those of each server apart. */
 import type { KernelConfig } from "../../kernel/index.ts";
 import type { Chance } from "../../lib/tables/chance.ts";
+import { CHUNK } from "../../shell/base/snapshot-source.ts";
 import type { SnapshotPolicy, Timing, TransportLimits } from "../../shell/index.ts";
-import { CHUNK } from "../../shell/interfaces/snapshot-source.ts";
-import { MAX_SESSIONS } from "../../shell/outcomes/sessions.ts";
+import { MAX_SESSIONS } from "../../shell/machine/sessions.ts";
 import type { Stage } from "./stage.ts";
 
 /** What all servers have in common, because they run one program. */

@@ -1,7 +1,7 @@
 /** The drill `wrong-state`. The operator reports any other server that refuses during it. */
 
-import { unlessThrows } from "../../shell/interfaces/error-message.ts";
-import { tagOfMessage } from "../../shell/participation/codes.ts";
+import { tagOfMessage } from "../../shell/base/codes.ts";
+import { unlessThrows } from "../../shell/base/error-message.ts";
 import type { Computer } from "./computer.ts";
 import { type FaultContext, skip } from "./faults.ts";
 import { commitNote, untilMended } from "./health.ts";

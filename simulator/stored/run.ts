@@ -5,12 +5,12 @@
 
 import { join } from "node:path";
 import { type Entry, type LogIndex, noConfiguration, type Snapshot } from "../../kernel/index.ts";
-import { messageOf } from "../../shell/interfaces/error-message.ts";
-import { collected, sourceOfBytes } from "../../shell/interfaces/snapshot-source.ts";
-import { emptyLedger } from "../../shell/outcomes/ledger.ts";
-import { isLocal } from "../../shell/outcomes/shared-failure.ts";
-import { type OpenedImage, StoredReplica } from "../../shell/replica/stored-replica.ts";
+import { messageOf } from "../../shell/base/error-message.ts";
+import { collected, sourceOfBytes } from "../../shell/base/snapshot-source.ts";
+import { emptyLedger } from "../../shell/machine/ledger.ts";
+import { isLocal } from "../../shell/machine/shared-failure.ts";
 import { makeDirectory } from "../../shell/storage/files.ts";
+import { type OpenedImage, StoredReplica } from "../../shell/stored-machine/stored-replica.ts";
 import type { StoredMachine } from "../../state-machine/index.ts";
 import { textOf } from "../../state-machine/text-of.ts";
 import { versionOf } from "../../state-machine/version.ts";

@@ -1,5 +1,5 @@
 /** The entry of the code that runs inside the sandbox: the shell, as a program imports it. */
-export { generalOptions } from "../../shell/embed/options.ts";
+export { generalOptions } from "../../shell/api/options.ts";
 export {
   backupDirectory,
   backupServer,
@@ -10,7 +10,7 @@ export {
   sqliteMachine,
   startServer,
 } from "../../shell/index.ts";
-export { limitSessions } from "../../shell/outcomes/sessions.ts";
+export { limitSessions } from "../../shell/machine/sessions.ts";
 export { openStores } from "../../shell/storage/store.ts";
 export { snapshotForm } from "../../state-machine/snapshot-form.ts";
 export { inheritSource } from "../../state-machine/source.ts";

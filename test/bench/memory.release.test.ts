@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { floodTrial } from "../../bench/memory/flood.ts";
 import { memoryTrial } from "../../bench/memory/trial.ts";
-import { HEAP_PER_DATA_BYTE, roomForData } from "../../shell/metrics/heap-rule.ts";
+import { HEAP_PER_DATA_BYTE, roomForData } from "../../shell/memory/heap-rule.ts";
 import { freePort } from "../tools/free-port.ts";
 import { MAIN } from "../tools/server-command.ts";
 

@@ -7,7 +7,7 @@ import { afterEach, expect, it, vi } from "vitest";
 import { printableMessage } from "../../lib/text/printable.ts";
 import { tlsLink } from "../../portable/node/tls-link.ts";
 import { startServer } from "../../shell/index.ts";
-import { sum } from "../shell/embed/servers.ts";
+import { sum } from "../shell/api/servers.ts";
 import { makeAuthority } from "../shell/transport/certificates.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { quorate } from "./run.ts";

@@ -7,7 +7,7 @@ import * as Layer from "effect/Layer";
 import { type Durable, type Entry, initialDurable, noConfiguration } from "quorate/kernel";
 import { type ImportSource, importStorage, readStored, startServer } from "quorate/shell";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { owned } from "../shell/embed/servers.ts";
+import { owned } from "../shell/api/servers.ts";
 import { newFolder } from "../tools/folders.ts";
 import { until } from "../tools/until.ts";
 import { freeMembers } from "./embedded-fixtures.ts";

@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it, onTestFinished } from "vitest";
 import * as today from "../../shell/index.ts";
-import { sum } from "../shell/embed/servers.ts";
+import { sum } from "../shell/api/servers.ts";
 import { newFolder, suiteFolder } from "../tools/folders.ts";
 import { until } from "../tools/until.ts";
 import { checkoutAt, freePort, importEntry } from "./checkout.ts";

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { beforeAll, expect, it, onTestFinished } from "vitest";
 import type * as Shell from "../../shell/index.ts";
 import * as machines from "../../state-machine/index.ts";
-import { owned } from "../shell/embed/servers.ts";
+import { owned } from "../shell/api/servers.ts";
 import { newFolder, suiteFolder } from "../tools/folders.ts";
 import { until } from "../tools/until.ts";
 import { exportRelease, REPOSITORY } from "./clone.ts";

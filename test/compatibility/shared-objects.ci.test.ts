@@ -5,7 +5,7 @@ import * as today from "quorate/shell";
 import { beforeAll, describe, expect, it } from "vitest";
 import { startServer } from "../../portable/index.ts";
 import { Cluster, THREE } from "../portable/cluster.ts";
-import { owned } from "../shell/embed/servers.ts";
+import { owned } from "../shell/api/servers.ts";
 import { type Board, board } from "../state-machine/board.ts";
 import { newFolder, suiteFolder } from "../tools/folders.ts";
 import { until } from "../tools/until.ts";

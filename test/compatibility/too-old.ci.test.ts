@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import * as today from "quorate/shell";
 import { expect, it } from "vitest";
-import { owned } from "../shell/embed/servers.ts";
+import { owned } from "../shell/api/servers.ts";
 import { newFolder } from "../tools/folders.ts";
 import { until } from "../tools/until.ts";
 import { checkoutAt, importEntry } from "./checkout.ts";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { Service } from "../../service/service.ts";
-import { HEAP_PER_DATA_BYTE, HEAP_PER_SNAPSHOT_BYTE } from "../../shell/metrics/heap-rule.ts";
+import { HEAP_PER_DATA_BYTE, HEAP_PER_SNAPSHOT_BYTE } from "../../shell/memory/heap-rule.ts";
 import { cleanUp, clientOf, freeAddress, runStoppable } from "../service/in-process.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { until } from "../tools/until.ts";

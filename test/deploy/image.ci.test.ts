@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { fileJournal, LocalNetwork, memoryStorage, startServer } from "../../shell/index.ts";
-import { sum } from "../shell/embed/servers.ts";
+import { sum } from "../shell/api/servers.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 

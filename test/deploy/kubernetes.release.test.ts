@@ -7,7 +7,7 @@ import { PodDisruptionBudget } from "kubernetes-models/policy/v1/PodDisruptionBu
 import { Service } from "kubernetes-models/v1/Service";
 import { expect, it, onTestFinished } from "vitest";
 import { makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
-import { readBackup } from "../../shell/storage/backup.ts";
+import { readBackup } from "../../shell/backups/backup-file.ts";
 import { suiteFolder } from "../tools/folders.ts";
 import { blocksOf } from "../tools/pages.ts";
 import { until } from "../tools/until.ts";

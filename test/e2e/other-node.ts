@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { beforeAll, expect, it } from "vitest";
 import { VERSION } from "../../shell/version.ts";
-import { wrongMargins } from "../shell/outcomes/stack-room.ts";
+import { wrongMargins } from "../shell/machine/stack-room.ts";
 import { newFolder } from "../tools/folders.ts";
 import { freePort } from "../tools/free-port.ts";
 import { installedNode } from "../tools/other-node.ts";

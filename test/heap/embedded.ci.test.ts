@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { backupServer, startServer } from "../../shell/index.ts";
 import { freeMembers } from "../compatibility/embedded-fixtures.ts";
-import { owned } from "../shell/embed/servers.ts";
+import { owned } from "../shell/api/servers.ts";
 import { newFolder } from "../tools/folders.ts";
 import { until } from "../tools/until.ts";
 import { documents, FULL, LIMIT, put, room, sizeOf, times } from "./documents.ts";

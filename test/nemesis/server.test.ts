@@ -1,6 +1,6 @@
 /** The nemesis tells which server cannot follow the log, from the lines that real servers write. */
 import { expect, it } from "vitest";
-import { cluster } from "../shell/replica/cluster.ts";
+import { cluster } from "../shell/machine/cluster.ts";
 import { until } from "../tools/until.ts";
 import { isComplaint } from "./server.ts";
 

@@ -3,7 +3,7 @@ import { globSync, readFileSync, writeFileSync } from "node:fs";
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
 import type { KeyValueServer } from "../../service/index.ts";
-import type { Membership } from "../../shell/embed/effect-server.ts";
+import type { Membership } from "../../shell/api/effect-server.ts";
 import { cleanUp, clientOf, freeAddress, newFolder, run } from "./in-process.ts";
 
 afterEach(cleanUp);

@@ -4,8 +4,8 @@ import * as Effect from "effect/Effect";
 import { afterEach, expect, test } from "vitest";
 import { backupOfStored } from "../../cli/client/backup.ts";
 import { snapshotOfBackup } from "../../service/backup.ts";
+import { OutcomeUnknown } from "../../shell/base/errors.ts";
 import { readStored, restoreBackup, saveBackup } from "../../shell/index.ts";
-import { OutcomeUnknown } from "../../shell/interfaces/errors.ts";
 import { host, stub } from "./api/host.ts";
 import { cleanUp, clientOf, freeAddress, newFolder, runStoppable } from "./in-process.ts";
 

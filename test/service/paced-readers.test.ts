@@ -1,7 +1,7 @@
 /** A backup that nobody takes must not keep the values alive that later writes replace. */
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it, vi } from "vitest";
-import { SnapshotMaker } from "../../shell/driver/snapshot-maker.ts";
+import { SnapshotMaker } from "../../shell/snapshots/snapshot-maker.ts";
 import { cleanUp, clientOf, freeAddress, run } from "./in-process.ts";
 
 afterEach(cleanUp);

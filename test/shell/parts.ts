@@ -1,12 +1,12 @@
 /** Looks into the handles of a storage and a transport, to watch them or to give them faults. */
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
-import { LocalNetwork } from "../../shell/embed/local-network.ts";
-import type { StorageError, TransportError } from "../../shell/interfaces/errors.ts";
+import type { StorageError, TransportError } from "../../shell/base/errors.ts";
 import type { StartableLink } from "../../shell/interfaces/handles.ts";
 import { Handle, type Start, Storage, Transport } from "../../shell/interfaces/handles.ts";
 import type { Receiver } from "../../shell/interfaces/link.ts";
 import type { Store } from "../../shell/interfaces/store.ts";
+import { LocalNetwork } from "../../shell/testing/local-network.ts";
 
 /** Lets a store be made, and keeps quiet if it exists. */
 export const FIRST_START: Start = { create: true, hasAnyPort: false, log() {} };

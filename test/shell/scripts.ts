@@ -2,10 +2,10 @@
 import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
-import { effectOf } from "../../shell/embed/effect-server.ts";
-import type { OutcomeUnknown, TransportError } from "../../shell/interfaces/errors.ts";
+import { effectOf } from "../../shell/api/effect-server.ts";
+import type { OutcomeUnknown, TransportError } from "../../shell/base/errors.ts";
+import type { Task } from "../../shell/base/task.ts";
 import type { AnswerPeer, PeerRequest } from "../../shell/interfaces/link.ts";
-import type { Task } from "../../shell/interfaces/task.ts";
 
 /** Throws if `effect` dies at once, as a bug in a task would. */
 export function taskOf<A, E>(effect: Effect.Effect<A, E>): Task<A, E> {

@@ -1,7 +1,7 @@
 /** The simulator passes correct upgrades of a machine, and names the mistakes of others. */
 import * as fc from "fast-check";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { Replica } from "../../shell/outcomes/replica.ts";
+import { Replica } from "../../shell/machine/replica.ts";
 import { clusterProperty } from "../../simulator/fast-check.ts";
 import { type SimulateOptions, SimulationError, simulate } from "../../simulator/index.ts";
 import { planOf } from "../../simulator/plan.ts";

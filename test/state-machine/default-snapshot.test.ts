@@ -5,7 +5,7 @@ import { runInNewContext } from "node:vm";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { chunksOfText } from "../../shell/interfaces/snapshot-source.ts";
+import { chunksOfText } from "../../shell/base/snapshot-source.ts";
 import { withDefaultSnapshot } from "../../state-machine/default-snapshot.ts";
 import {
   bytesMachine,

@@ -14,7 +14,7 @@ import {
   typedMachine,
   withSessions,
 } from "../../state-machine/index.ts";
-import { owned } from "../shell/embed/servers.ts";
+import { owned } from "../shell/api/servers.ts";
 import { newFolder } from "../tools/folders.ts";
 
 type Job = { note?: string | undefined; key: string };

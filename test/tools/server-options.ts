@@ -1,21 +1,21 @@
 /** Generates `docs/server-options.md` from the server's types and their doc comments. */
 import { kernelConfig } from "../../kernel/index.ts";
-import { defaultTiming } from "../../shell/interfaces/timers.ts";
-import { kernelDefaults, snapshotDefaults } from "../../shell/runtime/server-options.ts";
+import { defaultTiming } from "../../shell/base/timers.ts";
+import { kernelDefaults, snapshotDefaults } from "../../shell/server/server-options.ts";
 import { defaultLimits } from "../../shell/transport/options.ts";
 import { read } from "./all-pages.ts";
 
 const SOURCES = [
   "host/settings.ts",
   "kernel/types.ts",
-  "shell/driver/snapshot-policy.ts",
-  "shell/embed/options.ts",
-  "shell/embed/promise-server.ts",
-  "shell/interfaces/errors.ts",
-  "shell/interfaces/events.ts",
+  "shell/snapshots/snapshot-policy.ts",
+  "shell/api/options.ts",
+  "shell/api/promise-server.ts",
+  "shell/base/errors.ts",
+  "shell/base/events.ts",
   "shell/interfaces/membership.ts",
-  "shell/interfaces/status.ts",
-  "shell/runtime/server-options.ts",
+  "shell/base/status.ts",
+  "shell/server/server-options.ts",
   "shell/sqlite-machine/sqlite-machine.ts",
   "shell/transport/options.ts",
   "state-machine/heap-room.ts",

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { readIdentity, readServe, readSettings } from "../../../cli/server/serve-settings.ts";
-import { defaultTiming } from "../../../shell/interfaces/timers.ts";
+import { defaultTiming } from "../../../shell/base/timers.ts";
 import { identityUri } from "../../../shell/transport/index.ts";
 import { makeAuthority } from "../../shell/transport/certificates.ts";
 import { suiteFolder } from "../../tools/folders.ts";

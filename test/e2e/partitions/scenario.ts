@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
-import { kernelDefaults } from "../../../shell/runtime/server-options.ts";
+import { kernelDefaults } from "../../../shell/server/server-options.ts";
 import { Load, leaderOf, request } from "../load.ts";
 import { Namespaces } from "./namespaces.ts";
 import { IDS, type Link, type Network } from "./network.ts";

@@ -10,7 +10,7 @@ import { type KernelConfig, kernelConfig } from "../../../kernel/index.ts";
 import type { Bounds } from "../../../model-checker/index.ts";
 import { kernelConfigOf, serverSettings } from "../../../model-checker/raft/model/bounds.ts";
 import { settingsOf } from "../../../portable/settings.ts";
-import { kernelDefaults } from "../../../shell/runtime/server-options.ts";
+import { kernelDefaults } from "../../../shell/server/server-options.ts";
 import { settingsOf as settingsOfHostRun } from "../../host/random-run.ts";
 import {
   boundsOfSchedules,

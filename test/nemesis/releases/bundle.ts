@@ -16,14 +16,10 @@ type Edit = readonly [file: string, from: string, to: string];
 
 /** Seeded bugs of the ledger. */
 export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
-  "failures-settled": [
-    "shell/outcomes/replica.ts",
-    "...record, failure: {",
-    "...record, unread: {",
-  ],
-  "failures-unrecorded": ["shell/replica/recorder.ts", "judge: { source,", "unread: { source,"],
+  "failures-settled": ["shell/machine/replica.ts", "...record, failure: {", "...record, unread: {"],
+  "failures-unrecorded": ["shell/machine/recorder.ts", "judge: { source,", "unread: { source,"],
   "version-ignored": [
-    "shell/outcomes/apply-entry.ts",
+    "shell/machine/apply-entry.ts",
     "index, ledger.version)",
     "index, versionOf(machine))",
   ],

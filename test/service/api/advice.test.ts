@@ -2,8 +2,8 @@
 import * as Effect from "effect/Effect";
 import { expect, it, onTestFinished } from "vitest";
 import { RecentEvents } from "../../../service/recent-events.ts";
-import { Stopped } from "../../../shell/interfaces/errors.ts";
-import { logFunctionOf } from "../../../shell/interfaces/log.ts";
+import { Stopped } from "../../../shell/base/errors.ts";
+import { logFunctionOf } from "../../../shell/base/log.ts";
 import { returnAdvice } from "../../../shell/participation/messages.ts";
 import { host, stub } from "./host.ts";
 

@@ -12,10 +12,10 @@ import { type Operation, operations, ProblemDetails } from "../../../service/api
 import { PROBLEMS } from "../../../service/api/problem.ts";
 import { addressCommand, clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
+import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../../../shell/base/errors.ts";
 import { LocalNetwork, memoryStorage } from "../../../shell/index.ts";
-import { NotLeader, OutcomeUnknown, Refused, Stopped } from "../../../shell/interfaces/errors.ts";
 import { Storage } from "../../../shell/interfaces/handles.ts";
-import { makeEmbeddedServer } from "../../../shell/runtime/make-server.ts";
+import { makeEmbeddedServer } from "../../../shell/server/make-server.ts";
 import { readExposition } from "./exposition.ts";
 import { type Hosted, type HostOptions, host, hostOwn, stub } from "./host.ts";
 

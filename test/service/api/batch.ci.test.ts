@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect";
 import * as Schema from "effect/Schema";
 import { afterEach, expect, it } from "vitest";
 import { operations } from "../../../service/api/operations.ts";
-import { NotLeader, OutcomeUnknown } from "../../../shell/interfaces/errors.ts";
+import { NotLeader, OutcomeUnknown } from "../../../shell/base/errors.ts";
 import type { ScriptedAnswer } from "../../shell/scripts.ts";
 import { committing, type Hosted, host, hostOwn, stub } from "./host.ts";
 

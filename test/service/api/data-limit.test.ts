@@ -5,8 +5,8 @@ import { DataLimit } from "../../../service/api/data-limit.ts";
 import { serviceMachine } from "../../../service/machine.ts";
 import { bareCommand } from "../../../service/machines/cluster.ts";
 import type { KeyValueCommand } from "../../../service/machines/key-value-command.ts";
-import type { Answer } from "../../../shell/interfaces/task.ts";
-import { DONE } from "../../../shell/interfaces/task.ts";
+import type { Answer } from "../../../shell/base/task.ts";
+import { DONE } from "../../../shell/base/task.ts";
 
 const machine = serviceMachine();
 

@@ -2,8 +2,8 @@
 import { expect, it, vi } from "vitest";
 import { DataLimit } from "../../../service/api/data-limit.ts";
 import { serviceMachine } from "../../../service/machine.ts";
-import { roomForLog } from "../../../shell/metrics/heap-rule.ts";
-import { snapshotDefaults } from "../../../shell/runtime/server-options.ts";
+import { roomForLog } from "../../../shell/memory/heap-rule.ts";
+import { snapshotDefaults } from "../../../shell/server/server-options.ts";
 
 const MIB = 2 ** 20;
 const { initial } = serviceMachine();

@@ -1,12 +1,7 @@
 /** What a follower answers while leadership changes hands. */
 import * as Effect from "effect/Effect";
 import { expect, it, onTestFinished } from "vitest";
-import {
-  NotLeader,
-  OutcomeUnknown,
-  Refused,
-  TransportError,
-} from "../../../shell/interfaces/errors.ts";
+import { NotLeader, OutcomeUnknown, Refused, TransportError } from "../../../shell/base/errors.ts";
 import { committing, host, stub } from "./host.ts";
 
 type Answer = Effect.Effect<unknown, TransportError | OutcomeUnknown>;

@@ -11,19 +11,19 @@ import type { ApiServer, KeyValueServer } from "../../../service/api/handler.ts"
 import { type ApiOptions, type ServedApi, serveApi } from "../../../service/api/server.ts";
 import { clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
-import type { Membership } from "../../../shell/embed/effect-server.ts";
-import { withEffects } from "../../../shell/embed/effect-server.ts";
-import { LocalNetwork } from "../../../shell/embed/local-network.ts";
-import { News, systemClock } from "../../../shell/interfaces/clock.ts";
-import type { RequestError } from "../../../shell/interfaces/errors.ts";
+import type { Membership } from "../../../shell/api/effect-server.ts";
+import { withEffects } from "../../../shell/api/effect-server.ts";
+import { News, systemClock } from "../../../shell/base/clock.ts";
+import type { RequestError } from "../../../shell/base/errors.ts";
+import type { Route } from "../../../shell/base/status.ts";
 import { Storage } from "../../../shell/interfaces/handles.ts";
 import type { AnswerPeer } from "../../../shell/interfaces/link.ts";
-import type { Route } from "../../../shell/interfaces/status.ts";
 import { Durations } from "../../../shell/metrics/exposition.ts";
 import { metricsOf } from "../../../shell/metrics/server-metrics.ts";
-import type { BackupSource } from "../../../shell/runtime/backup-source.ts";
-import { makeEmbeddedServer } from "../../../shell/runtime/make-server.ts";
-import { memoryStorage } from "../../../shell/storage/memory.ts";
+import type { BackupSource } from "../../../shell/server/backup-source.ts";
+import { makeEmbeddedServer } from "../../../shell/server/make-server.ts";
+import { LocalNetwork } from "../../../shell/testing/local-network.ts";
+import { memoryStorage } from "../../../shell/testing/memory-storage.ts";
 import {
   askOf,
   type ScriptedAnswer,

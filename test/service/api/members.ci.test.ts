@@ -1,9 +1,9 @@
 /** The routes that change members and leaders, on servers in memory. */
 import * as Effect from "effect/Effect";
 import { afterEach, expect, it } from "vitest";
-import { LocalNetwork } from "../../../shell/embed/local-network.ts";
-import { NotLeader } from "../../../shell/interfaces/errors.ts";
-import { withNames } from "../../../shell/participation/names.ts";
+import { NotLeader } from "../../../shell/base/errors.ts";
+import { withNames } from "../../../shell/base/names.ts";
+import { LocalNetwork } from "../../../shell/testing/local-network.ts";
 import { until } from "../../tools/until.ts";
 import { committing, type Hosted, host, hostOwn } from "./host.ts";
 

@@ -4,9 +4,9 @@ import { noConfiguration } from "../../../kernel/index.ts";
 import { withChecksums } from "../../../service/machines/checksums.ts";
 import { clusterMachine } from "../../../service/machines/cluster.ts";
 import { keyValueMachine } from "../../../service/machines/key-value.ts";
-import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
-import { preambleOf, restored } from "../../../shell/replica/snapshot-contents.ts";
-import { notesOf } from "../../../shell/replica/snapshot-notes.ts";
+import { emptyLedger } from "../../../shell/machine/ledger.ts";
+import { preambleOf, restored } from "../../../shell/snapshots/snapshot-contents.ts";
+import { notesOf } from "../../../shell/snapshots/snapshot-notes.ts";
 import { openSession, sessionCommand } from "../../../state-machine/index.ts";
 
 const plain = clusterMachine(keyValueMachine(), { maxSessions: 2 });

@@ -4,8 +4,8 @@ import { expect, it, vi } from "vitest";
 import { noConfiguration } from "../../../kernel/index.ts";
 import { serviceMachine } from "../../../service/machine.ts";
 import { addressCommand, clusterMachine } from "../../../service/machines/cluster.ts";
-import { partsReaderOf } from "../../../shell/replica/restore-in-parts.ts";
-import { restored } from "../../../shell/replica/snapshot-contents.ts";
+import { partsReaderOf } from "../../../shell/snapshots/restore-in-parts.ts";
+import { restored } from "../../../shell/snapshots/snapshot-contents.ts";
 import { openSession, SnapshotError, sessionCommand } from "../../../state-machine/index.ts";
 import { SEED } from "../../tools/seed.ts";
 

@@ -8,11 +8,11 @@ import {
   type RegisterInput,
 } from "../../../linearizability/index.ts";
 import { unknown } from "../../../linearizability/model.ts";
+import type { RequestError } from "../../../shell/base/errors.ts";
+import type { Result } from "../../../shell/base/task.ts";
+import type { ServerRequest } from "../../../shell/calls/requests.ts";
 import type { Input } from "../../../shell/driver/driver-io.ts";
-import type { ServerRequest } from "../../../shell/driver/requests.ts";
-import type { RequestError } from "../../../shell/interfaces/errors.ts";
 import type { Journal } from "../../../shell/interfaces/handles.ts";
-import type { Result } from "../../../shell/interfaces/task.ts";
 import * as simulator from "../../../simulator/drivers/cluster.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 

@@ -6,10 +6,10 @@ import {
   type Message,
   noConfiguration,
 } from "../../../kernel/index.ts";
+import { defaultTiming } from "../../../shell/base/timers.ts";
+import type { ServerRequest } from "../../../shell/calls/requests.ts";
 import { Driver } from "../../../shell/driver/driver.ts";
 import type { Input } from "../../../shell/driver/driver-io.ts";
-import type { ServerRequest } from "../../../shell/driver/requests.ts";
-import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { standIns } from "./stand-ins.ts";
 

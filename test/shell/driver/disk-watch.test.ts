@@ -1,8 +1,8 @@
 /** A slow write is put down to its true cause. */
 import { expect, it } from "vitest";
+import { defaultTiming } from "../../../shell/base/timers.ts";
 import { AwakeClock } from "../../../shell/driver/awake-clock.ts";
 import { causeOfSlowWrite, whyHanging } from "../../../shell/driver/disk-watch.ts";
-import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 
 const ticks = (count: number, ms = 80): number[] => Array.from({ length: count }, () => ms);
 

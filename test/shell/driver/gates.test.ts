@@ -8,16 +8,16 @@ import {
   type Message,
   noConfiguration,
 } from "../../../kernel/index.ts";
+import { defaultTiming } from "../../../shell/base/timers.ts";
 import { Driver } from "../../../shell/driver/driver.ts";
 import type { DriverOptions, Input } from "../../../shell/driver/driver-io.ts";
 import { setUpAdmission } from "../../../shell/identity/admission-setup.ts";
 import { sqliteStorage, startServer, tcpTransport } from "../../../shell/index.ts";
 import type { Receiver } from "../../../shell/interfaces/link.ts";
-import { defaultTiming } from "../../../shell/interfaces/timers.ts";
-import { emptyLedger } from "../../../shell/outcomes/ledger.ts";
+import { emptyLedger } from "../../../shell/machine/ledger.ts";
 import { openPeerRegistry } from "../../../shell/storage/peer-registry.ts";
 import { newFolder } from "../../tools/folders.ts";
-import { sum } from "../embed/servers.ts";
+import { sum } from "../api/servers.ts";
 import { withLink } from "../parts.ts";
 import { plain } from "../transport/network.ts";
 import { standIns } from "./stand-ins.ts";

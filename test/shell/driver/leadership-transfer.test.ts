@@ -3,13 +3,13 @@ import * as Effect from "effect/Effect";
 import * as Fiber from "effect/Fiber";
 import * as TestClock from "effect/testing/TestClock";
 import { expect, it } from "vitest";
+import { transferLeadership } from "../../../shell/api/effect-server.ts";
+import { OutcomeUnknown } from "../../../shell/base/errors.ts";
+import type { PeerStatus, Status } from "../../../shell/base/status.ts";
 import { successorOf } from "../../../shell/driver/successors.ts";
-import { transferLeadership } from "../../../shell/embed/effect-server.ts";
-import { OutcomeUnknown } from "../../../shell/interfaces/errors.ts";
-import type { PeerStatus, Status } from "../../../shell/interfaces/status.ts";
 import { stub } from "../../service/api/host.ts";
 import { until } from "../../tools/until.ts";
-import { readyCluster } from "../embed/servers.ts";
+import { readyCluster } from "../api/servers.ts";
 
 const peer = (id: string, matchIndex: number): PeerStatus => {
   return { id, matchIndex, mode: "replicate" };

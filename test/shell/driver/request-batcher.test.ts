@@ -1,6 +1,6 @@
 /** Proposals that arrive together reach the kernel as one batch. */
 import { expect, it } from "vitest";
-import { readyCluster } from "../embed/servers.ts";
+import { readyCluster } from "../api/servers.ts";
 
 it("proposals of one event-loop turn take a few steps, and each gets its own response", async () => {
   const leader = await (await readyCluster(["n1"])).leader();

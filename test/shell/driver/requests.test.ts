@@ -1,8 +1,8 @@
 /** Requests that race with other events: one real driver, n1 of three, and scripted peers. */
 import { describe, expect, it } from "vitest";
 import type { Message, ServerId, Snapshot } from "../../../kernel/index.ts";
-import type { ServerRequest } from "../../../shell/driver/requests.ts";
-import type { Answer, Result } from "../../../shell/interfaces/task.ts";
+import type { Answer, Result } from "../../../shell/base/task.ts";
+import type { ServerRequest } from "../../../shell/calls/requests.ts";
 import { Cluster, type Register, registerMachine } from "./cluster.ts";
 
 type Parts<K extends Message["kind"]> = Omit<

@@ -1,7 +1,7 @@
 /** Whole options and I/O for a driver whose test cares about only a few of them. */
 import type { ServerId } from "../../../kernel/index.ts";
-import { Subscriptions } from "../../../shell/driver/subscriptions.ts";
-import { memoryRegistry } from "../../../shell/storage/memory.ts";
+import { Subscriptions } from "../../../shell/machine/subscriptions.ts";
+import { memoryRegistry } from "../../../shell/testing/memory-storage.ts";
 import { identityOf, instantIoOf } from "../../../simulator/drivers/stand-ins.ts";
 
 export function standIns<S, R>(id: ServerId, state: S, index = 0) {

@@ -2,9 +2,9 @@
 import { expect, it } from "vitest";
 import { successorOf } from "../../../shell/driver/successors.ts";
 import { until } from "../../tools/until.ts";
-import { sum } from "../embed/servers.ts";
+import { sum } from "../api/servers.ts";
+import { cluster } from "../machine/cluster.ts";
 import { withLink } from "../parts.ts";
-import { cluster } from "../replica/cluster.ts";
 
 /** The followers vote for n1 after its restart, though they never time out. */
 const common = { kernel: { checkQuorum: false, preVote: false } };

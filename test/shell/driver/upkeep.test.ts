@@ -1,8 +1,8 @@
 /** A driver skips its upkeep between commands, but never for long, and never after news. */
 import { expect, it, onTestFinished, vi } from "vitest";
+import { defaultTiming } from "../../../shell/base/timers.ts";
 import { Announcements } from "../../../shell/driver/announcements.ts";
 import { Health } from "../../../shell/driver/health.ts";
-import { defaultTiming } from "../../../shell/interfaces/timers.ts";
 import { Cluster } from "./cluster.ts";
 
 /** A lone leader whose clock moves only when the test says so. */

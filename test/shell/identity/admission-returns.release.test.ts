@@ -6,9 +6,9 @@
 import { expect, it } from "vitest";
 import { noConfiguration } from "../../../kernel/index.ts";
 import { checkProtocol, type Protocol } from "../../../model-checker/index.ts";
+import { nextId, numberOf } from "../../../shell/base/names.ts";
 import { afterRecord, introduction, meet, started } from "../../../shell/identity/admission.ts";
 import type { AdmissionState, Peer } from "../../../shell/identity/admission-state.ts";
-import { nextId, numberOf } from "../../../shell/participation/names.ts";
 import { type Disk, emptyDisk, memberDisk } from "./model.ts";
 import { sorted } from "./scenarios.ts";
 

@@ -4,10 +4,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { initialDurable, kernelConfig, mayCampaign, recover } from "../../../kernel/index.ts";
+import { checksumOf } from "../../../shell/base/checksum.ts";
 import { meet, started } from "../../../shell/identity/admission.ts";
 import { AdmissionController } from "../../../shell/identity/admission-controller.ts";
 import { restoreBackup, saveBackup, startServer } from "../../../shell/index.ts";
-import { checksumOf } from "../../../shell/interfaces/checksum.ts";
 import { fullParticipation, next, whyNot } from "../../../shell/participation/participation.ts";
 import {
   continuedAbove,
@@ -16,7 +16,7 @@ import {
   withSessions,
 } from "../../../state-machine/index.ts";
 import { suiteFolder } from "../../tools/folders.ts";
-import { owned, sum } from "../embed/servers.ts";
+import { owned, sum } from "../api/servers.ts";
 
 const folder = suiteFolder();
 

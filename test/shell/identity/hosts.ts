@@ -6,7 +6,9 @@ import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { expect, onTestFinished } from "vitest";
 import type { Message } from "../../../kernel/index.ts";
-import { generalOptions } from "../../../shell/embed/options.ts";
+import { generalOptions } from "../../../shell/api/options.ts";
+import { checksumOf } from "../../../shell/base/checksum.ts";
+import { tagOfMessage } from "../../../shell/base/codes.ts";
 import {
   backupDirectory,
   type EmbeddedServer,
@@ -17,12 +19,10 @@ import {
   type StorageError,
   startServer,
 } from "../../../shell/index.ts";
-import { checksumOf } from "../../../shell/interfaces/checksum.ts";
 import type { StoredIdentity } from "../../../shell/interfaces/identity.ts";
-import { tagOfMessage } from "../../../shell/participation/codes.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
-import { sum } from "../embed/servers.ts";
+import { sum } from "../api/servers.ts";
 import { withLink, withStore } from "../parts.ts";
 
 export const THREE = ["n1", "n2", "n3"];

@@ -1,8 +1,8 @@
 /** A server that restarts at once may say hello before its last connection has been closed. */
 import { expect, it } from "vitest";
 import { newFolder } from "../../tools/folders.ts";
-import { sum } from "../embed/servers.ts";
-import { siteOf } from "../embed/set-ups.ts";
+import { sum } from "../api/servers.ts";
+import { siteOf } from "../api/set-ups.ts";
 
 it("no server that restarts is taken for a copy of itself", async () => {
   await using site = await siteOf(newFolder(), {}, () => sum);

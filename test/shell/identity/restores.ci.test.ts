@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { backupDirectory, backupServer } from "../../../shell/index.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
-import { sum } from "../embed/servers.ts";
+import { sum } from "../api/servers.ts";
 import { Site, THREE } from "./hosts.ts";
 
 const TWO = ["n1", "n2"];

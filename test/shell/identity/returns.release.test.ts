@@ -2,14 +2,14 @@
 import { readFileSync } from "node:fs";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { Message } from "../../../kernel/index.ts";
+import { nextId } from "../../../shell/base/names.ts";
 import { successorsOf } from "../../../shell/driver/successors.ts";
 import { inspectStorage, LocalCluster } from "../../../shell/index.ts";
 import { whyNotBack } from "../../../shell/participation/messages.ts";
-import { nextId } from "../../../shell/participation/names.ts";
 import { quorate } from "../../cli/run.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
-import { sum } from "../embed/servers.ts";
+import { sum } from "../api/servers.ts";
 import { Site, THREE } from "./hosts.ts";
 
 const at = (site: Site, id: string) => site.addresses[id] as string;

@@ -12,7 +12,7 @@ import { startServer } from "../../../shell/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { freePort } from "../../tools/free-port.ts";
 import { until } from "../../tools/until.ts";
-import { owned } from "../embed/servers.ts";
+import { owned } from "../api/servers.ts";
 
 const VOTERS = ["n1", "n2", "n3"];
 /** Two processes that both run as the learner L. */

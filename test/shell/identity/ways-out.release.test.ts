@@ -7,12 +7,12 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
+import { tagOfMessage, WAYS_OUT } from "../../../shell/base/codes.ts";
 import { backupServer } from "../../../shell/index.ts";
-import { tagOfMessage, WAYS_OUT } from "../../../shell/participation/codes.ts";
 import { storageError } from "../../../shell/storage/errors.ts";
 import { quarantine } from "../../../shell/storage/quarantine.ts";
 import { until } from "../../tools/until.ts";
-import { sum } from "../embed/servers.ts";
+import { sum } from "../api/servers.ts";
 import { listed, Site, THREE } from "./hosts.ts";
 
 const TWO = ["n1", "n2"];

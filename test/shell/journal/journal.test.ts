@@ -17,7 +17,7 @@ import {
 } from "../../../kernel/index.ts";
 import { audit } from "../../../model-checker/raft/audit/audit.ts";
 import * as read from "../../../model-checker/raft/audit/format.ts";
-import { JournalError } from "../../../shell/interfaces/errors.ts";
+import { JournalError } from "../../../shell/base/errors.ts";
 import { Journal } from "../../../shell/interfaces/handles.ts";
 import { fileJournal, previousRun } from "../../../shell/journal/journal.ts";
 import { digestOf, fileName, NO_HASH } from "../../../shell/journal/record.ts";

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { onTestFinished } from "vitest";
-import { type Strictness, withStrictness } from "../../../shell/outcomes/strictness.ts";
+import { type Strictness, withStrictness } from "../../../shell/machine/strictness.ts";
 import { sqliteMachine } from "../../../shell/sqlite-machine/sqlite-machine.ts";
 import { newFolder } from "../../tools/folders.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 import { expect, it } from "vitest";
 import { sqliteMachine } from "../../../shell/index.ts";
-import { isLocal } from "../../../shell/outcomes/shared-failure.ts";
+import { isLocal } from "../../../shell/machine/shared-failure.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { opened, type Work } from "./opened.ts";
 

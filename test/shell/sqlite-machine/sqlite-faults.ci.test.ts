@@ -4,8 +4,8 @@ import { syncBuiltinESMExports } from "node:module";
 import sqlite, { DatabaseSync, StatementSync } from "node:sqlite";
 import { Readable } from "node:stream";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { collected } from "../../../shell/interfaces/snapshot-source.ts";
-import { isLocal } from "../../../shell/outcomes/shared-failure.ts";
+import { collected } from "../../../shell/base/snapshot-source.ts";
+import { isLocal } from "../../../shell/machine/shared-failure.ts";
 import { ignoring, opened, type Work } from "./opened.ts";
 
 const NONE = { after: Number.POSITIVE_INFINITY, errcode: 0, lasts: false };

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, it } from "vitest";
-import { collected } from "../../../shell/interfaces/snapshot-source.ts";
+import { collected } from "../../../shell/base/snapshot-source.ts";
 import { drainFile } from "../../../shell/storage/drain-file.ts";
 import { CHUNK, gathered } from "../../../shell/storage/pieces.ts";
 import { newFolder } from "../../tools/folders.ts";

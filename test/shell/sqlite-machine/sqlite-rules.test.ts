@@ -2,7 +2,7 @@
 import { constants, DatabaseSync, type StatementSync } from "node:sqlite";
 import { expect, it } from "vitest";
 import { randomNumbers } from "../../../lib/tables/random-numbers.ts";
-import { isLocal, isStrictRefusal } from "../../../shell/outcomes/shared-failure.ts";
+import { isLocal, isStrictRefusal } from "../../../shell/machine/shared-failure.ts";
 import { ignoring, opened, type Work } from "./opened.ts";
 
 const DATES = `

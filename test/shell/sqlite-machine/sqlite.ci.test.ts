@@ -21,7 +21,7 @@ import {
   sqliteMachine,
 } from "../../../shell/index.ts";
 import { until } from "../../tools/until.ts";
-import { hosts } from "../stored/hosts.ts";
+import { hosts } from "../stored-machine/hosts.ts";
 
 const options = (file: string): SqliteMachineOptions<number> => ({
   file,

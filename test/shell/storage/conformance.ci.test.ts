@@ -2,7 +2,7 @@
 import * as Effect from "effect/Effect";
 import { describe, expect, it } from "vitest";
 import type { Durable, Snapshot } from "../../../kernel/index.ts";
-import { MemoryStore } from "../../../shell/storage/memory.ts";
+import { MemoryStore } from "../../../shell/testing/memory-storage.ts";
 import { conformanceConfiguration, type StoragePlace, storageChecks } from "./conformance.ts";
 import { newOptions } from "./directories.ts";
 import { type Calls, inEffects, openStorage } from "./in-effects.ts";

@@ -16,7 +16,7 @@ import {
   type PersistEffect,
   type Snapshot,
 } from "../../../kernel/index.ts";
-import { StorageError } from "../../../shell/interfaces/errors.ts";
+import { StorageError } from "../../../shell/base/errors.ts";
 import type { Calls } from "./in-effects.ts";
 import { randomWrites } from "./random-writes.ts";
 

@@ -11,7 +11,7 @@ import {
 } from "../../../shell/index.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { until } from "../../tools/until.ts";
-import { owned, sum } from "../embed/servers.ts";
+import { owned, sum } from "../api/servers.ts";
 
 async function running() {
   const [folder, errors, logged] = [newFolder(), [] as string[], [] as string[]];

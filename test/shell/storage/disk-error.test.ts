@@ -1,7 +1,7 @@
 /** A file whose write has failed may lose later writes too, so a start gives it up. */
 import { statSync } from "node:fs";
 import { expect, it } from "vitest";
-import { unlessThrows } from "../../../shell/interfaces/error-message.ts";
+import { unlessThrows } from "../../../shell/base/error-message.ts";
 import { databasePath } from "../../../shell/storage/database.ts";
 import { markPath } from "../../../shell/storage/mark.ts";
 import { segmentPath } from "../../../shell/storage/segment-format.ts";

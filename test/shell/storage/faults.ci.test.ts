@@ -8,7 +8,7 @@ import { dirname } from "node:path";
 import { expect, it } from "vitest";
 import { type Durable, durableAfter, initialDurable } from "../../../kernel/index.ts";
 import { randomIntegers } from "../../../lib/tables/random-numbers.ts";
-import { StorageError } from "../../../shell/interfaces/errors.ts";
+import { StorageError } from "../../../shell/base/errors.ts";
 import { snapshotPath } from "../../../shell/storage/snapshot-file.ts";
 import { DiskStore } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";

@@ -4,8 +4,8 @@ import { syncBuiltinESMExports } from "node:module";
 import { dirname, join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterEach, expect, it, vi } from "vitest";
+import { saveBackup } from "../../../shell/backups/backup-file.ts";
 import { sqliteMachine } from "../../../shell/index.ts";
-import { saveBackup } from "../../../shell/storage/backup.ts";
 import { makeDirectory } from "../../../shell/storage/files.ts";
 import {
   listSegments,

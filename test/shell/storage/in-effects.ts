@@ -2,8 +2,8 @@
 
 import * as Effect from "effect/Effect";
 import type { PersistEffect, Snapshot } from "../../../kernel/index.ts";
+import { StorageError } from "../../../shell/base/errors.ts";
 import type { StorageOptions } from "../../../shell/index.ts";
-import { StorageError } from "../../../shell/interfaces/errors.ts";
 import type { Store } from "../../../shell/interfaces/store.ts";
 import { absolutePath } from "../../../shell/storage/paths.ts";
 import { dataDirectory } from "../../../shell/storage/sqlite.ts";

@@ -1,8 +1,8 @@
 /** Writes a log in format 1 or 2, for the tests of its conversion. */
 import type { DatabaseSync } from "node:sqlite";
 import type { Entry, Payload } from "../../../kernel/index.ts";
-import { checksumOf } from "../../../shell/interfaces/checksum.ts";
-import { encodeBlock } from "../../../shell/interfaces/entry-block.ts";
+import { checksumOf } from "../../../shell/base/checksum.ts";
+import { encodeBlock } from "../../../shell/base/entry-block.ts";
 import {
   commit,
   type DatabaseFormat,

@@ -3,8 +3,8 @@ import * as Deferred from "effect/Deferred";
 import * as Effect from "effect/Effect";
 import * as Layer from "effect/Layer";
 import { expect, it } from "vitest";
-import type { Server } from "../../../shell/embed/effect-server.ts";
-import { makeServer } from "../../../shell/embed/server-layer.ts";
+import type { Server } from "../../../shell/api/effect-server.ts";
+import { makeServer } from "../../../shell/api/server-layer.ts";
 import {
   inspectStorage,
   readBackup,

@@ -14,8 +14,8 @@ import {
   type PersistEffect,
   type Snapshot,
 } from "../../../kernel/index.ts";
+import { checksumOf } from "../../../shell/base/checksum.ts";
 import { inspectStorage } from "../../../shell/index.ts";
-import { checksumOf } from "../../../shell/interfaces/checksum.ts";
 import { DiskStore } from "../../../shell/storage/store.ts";
 import { newFolder } from "../../tools/folders.ts";
 import { append, compact } from "./child.ts";

@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { afterEach, expect, it } from "vitest";
 import type { Entry, Message, Payload } from "../../../kernel/index.ts";
-import { decodeBlock, encodeBlock, piecesOfBlock } from "../../../shell/interfaces/entry-block.ts";
+import { decodeBlock, encodeBlock, piecesOfBlock } from "../../../shell/base/entry-block.ts";
 import { encode, frameOf, messageInBlock } from "../../../shell/transport/codec.ts";
 import { FRAME, frame, PREAMBLE } from "../../../shell/transport/frames.ts";
 import { until } from "../../tools/until.ts";

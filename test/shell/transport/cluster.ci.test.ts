@@ -7,8 +7,8 @@ import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import { afterEach, describe, expect, it } from "vitest";
 import type { ServerId } from "../../../kernel/index.ts";
-import type { RunningServer } from "../../../shell/embed/effect-server.ts";
-import { makeServer } from "../../../shell/embed/server-layer.ts";
+import type { RunningServer } from "../../../shell/api/effect-server.ts";
+import { makeServer } from "../../../shell/api/server-layer.ts";
 import { sqliteStorage } from "../../../shell/index.ts";
 import {
   identityUri,

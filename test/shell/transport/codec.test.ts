@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Message, validateMessage } from "../../../kernel/index.ts";
 import { LocalAdmission } from "../../../shell/identity/local-admission.ts";
-import { memoryRegistry } from "../../../shell/storage/memory.ts";
+import { memoryRegistry } from "../../../shell/testing/memory-storage.ts";
 import { decode, decoderOf, encode } from "../../../shell/transport/codec.ts";
 import { MessageFilter } from "../../../shell/transport/inbound.ts";
 import { PeerCheck } from "../../../shell/transport/peer-check.ts";

@@ -1,10 +1,10 @@
 /** Which failures of a read are a handover. */
 import * as Effect from "effect/Effect";
 import { expect, it } from "vitest";
+import { Expired } from "../../../shell/base/errors.ts";
+import { promiseOf } from "../../../shell/base/task.ts";
+import { readAcrossHandover } from "../../../shell/calls/handover.ts";
 import { Refused } from "../../../shell/index.ts";
-import { Expired } from "../../../shell/interfaces/errors.ts";
-import { promiseOf } from "../../../shell/interfaces/task.ts";
-import { readAcrossHandover } from "../../../shell/runtime/handover.ts";
 import { committing, plainOf, stub } from "../../service/api/host.ts";
 
 it.each([

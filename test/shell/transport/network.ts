@@ -8,14 +8,14 @@ import * as Exit from "effect/Exit";
 import * as Layer from "effect/Layer";
 import * as Scope from "effect/Scope";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../../kernel/index.ts";
-import { effectOf } from "../../../shell/embed/effect-server.ts";
+import { effectOf } from "../../../shell/api/effect-server.ts";
+import type { TransportError } from "../../../shell/base/errors.ts";
 import { LocalAdmission } from "../../../shell/identity/local-admission.ts";
 import type { PeerAdmission } from "../../../shell/interfaces/admission.ts";
-import type { TransportError } from "../../../shell/interfaces/errors.ts";
 import { Handle, Transport } from "../../../shell/interfaces/handles.ts";
 import type { ElectionTimeouts, Link, Received } from "../../../shell/interfaces/link.ts";
 import type { ReplicaReport } from "../../../shell/interfaces/replica-report.ts";
-import { memoryRegistry } from "../../../shell/storage/memory.ts";
+import { memoryRegistry } from "../../../shell/testing/memory-storage.ts";
 import { encode } from "../../../shell/transport/codec.ts";
 import { FRAME, frame, PREAMBLE } from "../../../shell/transport/frames.ts";
 import {

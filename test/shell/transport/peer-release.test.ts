@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import * as Effect from "effect/Effect";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
-import { effectOf } from "../../../shell/embed/effect-server.ts";
+import { effectOf } from "../../../shell/api/effect-server.ts";
 import { decode, encode } from "../../../shell/transport/codec.ts";
 import { FRAME, FrameReader, frame, readFrames } from "../../../shell/transport/frames.ts";
 import { OLDEST_PEER } from "../../../shell/transport/peer-release.ts";

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { NotLeader, OutcomeUnknown } from "../../../shell/index.ts";
 import { stub } from "../../service/api/host.ts";
-import { forwarding } from "../embed/forwarding-stub.ts";
+import { forwarding } from "../calls/forwarding-stub.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

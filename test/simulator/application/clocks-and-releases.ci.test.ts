@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { AsyncResource } from "node:async_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { sum } from "../../shell/embed/servers.ts";
+import { sum } from "../../shell/api/servers.ts";
 import { calling, failure, idle, passes, type Server, type Test, testOf } from "./small-runs.ts";
 
 describe("clocks", () => {

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { applicationProperty } from "../../../simulator/fast-check.ts";
-import { sum } from "../../shell/embed/servers.ts";
+import { sum } from "../../shell/api/servers.ts";
 import { runDetailsOf } from "../../tools/run-details.ts";
 import {
   CALM,

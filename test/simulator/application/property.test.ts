@@ -10,7 +10,7 @@ import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { type EmbeddedServer, OutcomeUnknown, sqliteMachine } from "../../../shell/index.ts";
 import { applicationProperty, type SimulatedCluster } from "../../../simulator/fast-check.ts";
-import { sum } from "../../shell/embed/servers.ts";
+import { sum } from "../../shell/api/servers.ts";
 import {
   CALM,
   type Cluster,

@@ -8,7 +8,7 @@ import {
   type SimulatedCluster,
 } from "../../../simulator/fast-check.ts";
 import { SimulationError } from "../../../simulator/index.ts";
-import { sum } from "../../shell/embed/servers.ts";
+import { sum } from "../../shell/api/servers.ts";
 
 export type Cluster = SimulatedCluster<number, number>;
 export type Test = (cluster: Cluster) => unknown;

@@ -1,12 +1,12 @@
 /** Two hosts for `simulateHost`: one into which mistakes can be planted, and our own driver. */
 
 import * as kernel from "../../../kernel/index.ts";
+import type { Result } from "../../../shell/base/task.ts";
+import { defaultTiming } from "../../../shell/base/timers.ts";
 import { Driver } from "../../../shell/driver/driver.ts";
 import type { DriverIo, Input } from "../../../shell/driver/driver-io.ts";
 import { isReserved } from "../../../shell/identity/record.ts";
-import type { Result } from "../../../shell/interfaces/task.ts";
-import { defaultTiming } from "../../../shell/interfaces/timers.ts";
-import { restored as restoredFrom } from "../../../shell/replica/snapshot-contents.ts";
+import { restored as restoredFrom } from "../../../shell/snapshots/snapshot-contents.ts";
 import type { HostEnvironment, HostOutcome, HostUnderTest } from "../../../simulator/index.ts";
 import type { StateMachine } from "../../../state-machine/index.ts";
 import { standIns } from "../../shell/driver/stand-ins.ts";

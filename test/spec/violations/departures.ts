@@ -16,7 +16,7 @@ export const DEPARTURES: readonly Duty[] = [
       ),
       edit(
         "takes an image for the state at its snapshot's index",
-        ["shell/replica/stored-replica.ts", "source?.image.ahead ?? { index", "{ index"],
+        ["shell/stored-machine/stored-replica.ts", "source?.image.ahead ?? { index", "{ index"],
         ["compatibility/embedded.ci.test.ts", "2c3851c.*ahead"],
       ),
     ],

@@ -10,7 +10,7 @@ import {
 } from "./duty.ts";
 
 const [CORE, APPLIER] = ["shell/driver/core.ts", "shell/driver/applier.ts"];
-const MAKE_SERVER = "shell/runtime/make-server.ts";
+const MAKE_SERVER = "shell/server/make-server.ts";
 const [LOOP, STORED_LOG] = ["portable/loop.ts", "portable/stored-log.ts"];
 const NO_LEASES = "It has no leases.";
 
@@ -43,8 +43,8 @@ export const HOST_DUTIES: readonly Duty[] = [
     full: [
       edit(
         "starts a joining server as the only voter",
-        ["shell/embed/options.ts", "join ? [] :", "join ? [id] :"],
-        ["shell/embed/advice.ci.test.ts", "nobody has added"],
+        ["shell/api/options.ts", "join ? [] :", "join ? [id] :"],
+        ["shell/api/advice.ci.test.ts", "nobody has added"],
       ),
     ],
     portable: [
@@ -106,8 +106,8 @@ export const HOST_DUTIES: readonly Duty[] = [
     full: [
       edit(
         "gives a program the kernel's own list of voters",
-        ["shell/runtime/plain-server.ts", "withNames(it.configuration)", "it.configuration"],
-        ["shell/embed/isolation.ci.test.ts"],
+        ["shell/server/plain-server.ts", "withNames(it.configuration)", "it.configuration"],
+        ["shell/api/isolation.ci.test.ts"],
       ),
     ],
     portable: [
@@ -394,7 +394,7 @@ export const HOST_DUTIES: readonly Duty[] = [
       known(
         "reads a snapshot while later commands change the state",
         "snapshot-has-later-commands",
-        ["shell/outcomes/in-place.ci.test.ts", "a snapshot has none of them"],
+        ["shell/machine/in-place.ci.test.ts", "a snapshot has none of them"],
       ),
     ],
     portable: [
@@ -449,7 +449,7 @@ export const HOST_DUTIES: readonly Duty[] = [
     full: [
       edit(
         "takes the wall clock for the monotonic one",
-        ["shell/interfaces/clock.ts", "now: () => performance.now(),", "now: () => Date.now(),"],
+        ["shell/base/clock.ts", "now: () => performance.now(),", "now: () => Date.now(),"],
         FULL_REPLAY,
       ),
     ],

@@ -1,8 +1,8 @@
 /** The duties of a server around the proved rules of sessions. */
 import { type Duty, edit, known, neither, SESSIONS_REPLAY } from "./duty.ts";
 
-const [SESSION, SENDER] = ["shell/runtime/session.ts", "shell/runtime/attempt-sender.ts"];
-const TABLE = "shell/outcomes/sessions.ts";
+const [SESSION, SENDER] = ["shell/calls/session.ts", "shell/calls/attempt-sender.ts"];
+const TABLE = "shell/machine/sessions.ts";
 const portable = "It has no `server.session()`.";
 
 export const SESSION_DUTIES: readonly Duty[] = [
@@ -20,8 +20,8 @@ export const SESSION_DUTIES: readonly Duty[] = [
     full: [
       edit(
         "keeps the JSON rule in a new term",
-        ["shell/replica/recorder.ts", "anyResponse: true }", "anyResponse: undefined }"],
-        ["shell/embed/protections.ci.test.ts", "has no id yet"],
+        ["shell/machine/recorder.ts", "anyResponse: true }", "anyResponse: undefined }"],
+        ["shell/api/protections.ci.test.ts", "has no id yet"],
       ),
     ],
     portable: "It never uses the JSON rule: only the full server imports `withResponseRule`.",
@@ -32,8 +32,8 @@ export const SESSION_DUTIES: readonly Duty[] = [
     full: [
       edit(
         "drops what the sessions make of a failure",
-        ["shell/outcomes/used-numbers.ts", "{ ...step, at, usesNumber", "{ ...step, usesNumber"],
-        ["shell/outcomes/used-numbers.test.ts", "gives each retry the first failure"],
+        ["shell/machine/used-numbers.ts", "{ ...step, at, usesNumber", "{ ...step, usesNumber"],
+        ["shell/machine/used-numbers.test.ts", "gives each retry the first failure"],
       ),
     ],
     portable: "A throw of `apply` stops it, so no retry follows.",
@@ -103,7 +103,7 @@ export const SESSION_DUTIES: readonly Duty[] = [
           'if (action === "deny") return call.end({ error });',
           'if (failure !== "unknown") return call.end({ error });',
         ],
-        ["shell/embed/session.ci.test.ts", "a refusal after a lost answer"],
+        ["shell/calls/session.ci.test.ts", "a refusal after a lost answer"],
       ),
       edit(
         "denies every open command when it stops",
@@ -112,7 +112,7 @@ export const SESSION_DUTIES: readonly Duty[] = [
           'adopt(session, decision) === "deny"',
           'adopt(session, decision) === "deny" || queue.stage === "closed"',
         ],
-        ["shell/embed/session-doubt.ci.test.ts", "a server that stops"],
+        ["shell/calls/session-doubt.ci.test.ts", "a server that stops"],
       ),
     ],
     portable,
@@ -140,7 +140,7 @@ export const SESSION_DUTIES: readonly Duty[] = [
       known("calls a batch refused whose answer is lost", "lost-batch-is-refused", SESSIONS_REPLAY),
       edit(
         "takes an unknown outcome for a refusal",
-        ["shell/runtime/endings.ts", 'return "unknown";', 'return "passing";'],
+        ["shell/calls/endings.ts", 'return "unknown";', 'return "passing";'],
         SESSIONS_REPLAY,
       ),
     ],

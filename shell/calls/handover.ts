@@ -1,0 +1,78 @@
+/** How a request outlasts a change of leader (thesis §3.10). */
+import { afterAttempt } from "../../state-machine/retry-rule.ts";
+import type { RequestError } from "../base/errors.ts";
+import { Expired } from "../base/errors.ts";
+import { nameOf } from "../base/names.ts";
+import type { Route } from "../base/status.ts";
+import type { Task } from "../base/task.ts";
+import { NO_LEADER } from "./answer-format.ts";
+import type { Call, CallHost, Policy } from "./call.ts";
+import { RETRY_MS, repeated } from "./call.ts";
+import { endingOf } from "./endings.ts";
+
+/** Whether a request that began at `before` certainly had no effect, and a leader may be near. */
+function isHandover(error: RequestError, before: Route, now: Route): boolean {
+  if (error._tag === "Refused") return error.reason === "transferring";
+  if (error._tag !== "NotLeader") return false;
+  // An early election may end soon. Any other pre-candidate has waited for a timeout already.
+  if (now.role === "pre-candidate" && !before.expectsLeader) return false;
+  if (now.lastIndex === 0) return false;
+  if (now.leaderId === null || now.leaderId !== before.leaderId) return true;
+  return now.term !== before.term || error.leaderId !== nameOf(before.leaderId);
+}
+
+/**
+ * Has `call` try again if its attempt has failed with `error` because leadership changes hands. Its
+ * pauses take `ms` in all. Returns false if no attempt may follow.
+ */
+export function retriesHandover<A, E>(
+  host: CallHost,
+  call: Call<A, E>,
+  error: RequestError,
+  ms: number,
+): boolean {
+  const now = host.route();
+  const leftMs = ms - call.waitedMs;
+  const hasTime = leftMs >= 1 && isHandover(error, call.route, now);
+  const facts = {
+    isInDoubt: false,
+    isIdempotent: false,
+    hasTime,
+    isRemoved: now.removedAt !== null,
+  };
+  if (afterAttempt(facts, endingOf(error)).action !== "retry") return false;
+  call.retry(Math.min(leftMs, RETRY_MS));
+  return true;
+}
+
+/**
+ * Repeats `attempt` while leadership changes hands, with pauses of `ms` in all. `causeOf` gives the
+ * server's error that a failure stands for, if any.
+ */
+export function acrossHandover<A, E>(
+  host: CallHost,
+  ms: number,
+  attempt: (route: Route) => Task<A, E>,
+  causeOf: (error: E, route: Route) => RequestError | null,
+): Task<A, E> {
+  const policy: Policy<A, E> = (call) =>
+    call.await(attempt(call.route), (result) => {
+      const cause = "error" in result ? causeOf(result.error, call.route) : null;
+      if (cause === null || !retriesHandover(host, call, cause, ms)) call.end(result);
+    });
+  return repeated(host, () => policy);
+}
+
+/** A linearizable read. Unlike a write, it may also be repeated if its leader was lost. */
+export function readAcrossHandover<S>(host: CallHost, ms: number, read: Task<S>): Task<S> {
+  return acrossHandover(
+    host,
+    ms,
+    () => read,
+    (error) => (isOrphaned(error) ? NO_LEADER : error),
+  );
+}
+
+function isOrphaned(error: RequestError): boolean {
+  return error._tag === "Refused" && error.reason === "leader-lost" && !(error instanceof Expired);
+}
