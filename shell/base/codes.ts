@@ -1,7 +1,41 @@
 /** The codes of server messages. The place that finds a problem names its code. */
 
 import { nameOf } from "./names.ts";
-import type { WayOut } from "./vocabulary.ts";
+
+/** What an operator does, to the server that gives the message unless the name says otherwise. */
+export type WayOut =
+  | "wait"
+  | "restart"
+  | "start-others"
+  | "add-member"
+  /** Empty its directory, and start it with `join`: only if it never took part. */
+  | "join"
+  /** Empty the directories of the servers that differ, and give all the same `members`. */
+  | "same-members"
+  | "same-backup"
+  | "same-timeout"
+  /** Start all servers on new directories, if the cluster never held data. */
+  | "empty-all"
+  /** Start it with its own, latest data. */
+  | "own-directory"
+  /** An empty directory, under any name. Without a majority, it means `restore`. */
+  | "replace"
+  | "restore"
+  /** Stop the stray copy, or the other process. */
+  | "stop-copy"
+  /** Follow the message of the peer that this one names. */
+  | "ask-peer"
+  | "right-code"
+  /** Once the cause of the failed snapshot is gone. */
+  | "take-snapshot"
+  /** Run the later release, on the server that lacks it. */
+  | "upgrade"
+  /** Then start the server again. */
+  | "mend-disk"
+  /** The server goes on by itself then. */
+  | "make-room"
+  | "check-clients"
+  | "stop-and-delete";
 
 /**
  * What the paragraph of each code in `docs/errors.md` tells an operator: the first that applies.

@@ -1,8 +1,8 @@
 /** Whether a server takes part, as one pure state. Sources give facts, and gates ask `whyNot`. */
 
 import { type Diagnosis, type ErrorCode, tagged } from "../base/codes.ts";
-import type { Activity, Reason } from "../base/vocabulary.ts";
 import { REASONS } from "./reasons.ts";
+import type { Activity, Reason } from "./vocabulary.ts";
 
 /** `reason` holds, and `message` tells the operator. Null says that it does not hold. */
 export interface Fact {

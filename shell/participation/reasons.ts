@@ -1,5 +1,5 @@
 /** Each reason why a server does not take full part, and what it forbids. */
-import { ACTIVITIES, type Activity, type Reason, type Rule } from "../base/vocabulary.ts";
+import { ACTIVITIES, type Activity, type Reason, type Rule } from "./vocabulary.ts";
 
 const EVERYTHING = Object.keys(ACTIVITIES) as readonly Activity[];
 

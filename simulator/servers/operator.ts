@@ -3,9 +3,9 @@
  * cause in this run is a finding, and so is one whose ways out do not fit its cause.
  */
 import { isMember, type LogIndex } from "../../kernel/index.ts";
+import type { WayOut } from "../../shell/base/codes.ts";
 import { type ErrorCode, tagOfMessage, WAYS_OUT } from "../../shell/base/codes.ts";
 import { withNames } from "../../shell/base/names.ts";
-import type { WayOut } from "../../shell/base/vocabulary.ts";
 import { checkRunning } from "./bounds.ts";
 import { takeSnapshot } from "./calls.ts";
 import type { Computer } from "./computer.ts";
