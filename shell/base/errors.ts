@@ -70,6 +70,15 @@ export class Refused extends Schema.TaggedError<Refused>()("Refused", {
   }
 }
 
+// `console.error` shows only the fields of these errors, and their message is a getter.
+for (const { prototype } of [NotLeader, Refused]) {
+  Object.defineProperty(prototype, Symbol.for("nodejs.util.inspect.custom"), {
+    value(this: Error): object {
+      return { ...this, message: this.message };
+    },
+  });
+}
+
 /**
  * The state machine threw, and that failure is committed. The state is as it was before, unless
  * `apply` had changed it in place. The same command may succeed if it is proposed again.
