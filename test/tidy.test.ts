@@ -10,6 +10,7 @@ import {
   importDirection,
   lineWidth,
   nothingUnfinished,
+  plainCalls,
   specifiersOf,
 } from "./tools/tidy.ts";
 
@@ -114,6 +115,14 @@ describe("imports go in one direction", () => {
   it("a comment imports nothing", () => {
     expect(specifiersOf('// import "../spec/index.ts";\n/*\nimport "node:fs";\n*/')).toEqual([]);
   });
+});
+
+it("the path of a call may import only Effect's Schema", () => {
+  const errors = (path: string, name: string) => plainCalls(path, `import * as x from "${name}";`);
+  expect(errors("shell/calls/a.ts", "effect/Effect")).toHaveLength(1);
+  expect(errors("shell/server/plain-server.ts", "effect")).toHaveLength(1);
+  expect(errors("shell/base/a.ts", "effect/Schema")).toEqual([]);
+  expect(errors("shell/transport/dial.ts", "effect/Effect")).toEqual([]);
 });
 
 describe("every kernel file cites a section of the thesis", () => {

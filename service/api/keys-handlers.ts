@@ -67,7 +67,8 @@ function staleOf({ server }: ApiContext): Answer<ClusterState<KeyValueState>> {
   const trouble = server.whyNot("forward")?.message ?? null;
   if (trouble !== null) return Effect.fail(new Problem({ code: "stopped", detail: trouble }));
   if (applied === 0 && (lastIndex === 0 || appliedIndex < lastIndex) && !caughtUp.has(server)) {
-    const detail = `${server.id} has heard no leader since its start, so its keys are not loaded yet`;
+    const { id } = server;
+    const detail = `${id} has heard no leader since its start, so its keys are not loaded yet`;
     return Effect.fail(new Problem({ code: "not-ready", detail }));
   }
   caughtUp.add(server);

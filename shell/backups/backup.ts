@@ -323,7 +323,7 @@ function warningsOf({ warnings, loss }: Pick<Stored, "warnings" | "loss">): Stor
 type Saved = { readonly lastIndex: number; readonly bytes: number };
 type Machine = StoredMachine<unknown, unknown>;
 
-/** Whether `machine` is of another server. One that a program has wrapped is known by its status. */
+/** Whether `machine` is of another server. If a program has wrapped it, its status tells. */
 function isForeign(machine: object, server: { status(): Status }): boolean {
   const replica = replicaOf(machine);
   const said = server.status();

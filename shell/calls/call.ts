@@ -69,7 +69,7 @@ export class Call<A, E = RequestError> {
     if (!hasEnded) this.onCancel = cancel;
   }
 
-  /** `finalizer` runs once, before the caller is answered. It gets null if the call is cancelled. */
+  /** `finalizer` runs once, before the caller's answer. It gets null if the call is cancelled. */
   addFinalizer(finalizer: (result: Result<A, E> | null) => void): void {
     this.#finalizers.push(finalizer);
   }
@@ -94,7 +94,7 @@ export class Call<A, E = RequestError> {
   }
 }
 
-/** A call that needs no place in the queue. `makePolicy` runs for each call, which has own state. */
+/** A call that needs no place in the queue. `makePolicy` runs anew for each call. */
 export function repeated<A, E = RequestError>(
   host: CallHost,
   makePolicy: () => Policy<A, E>,
