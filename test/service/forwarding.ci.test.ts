@@ -174,9 +174,11 @@ test("a write at a frozen leader is answered once the follower knows the next on
   const status = Effect.map(stub({}).status, (it) => ({ ...it, leaderId }));
   const frozen = Effect.suspend(() => {
     leaderId = "n3";
+    server.routeNews.tell();
     return Effect.never;
   });
-  const hosted = await host(stub({ status }), { peers: { ask: () => frozen, serve: () => {} } });
+  const server = stub({ status });
+  const hosted = await host(server, { peers: { ask: () => frozen, serve: () => {} } });
   onCleanUp(hosted.close);
   const { body } = await ask(hosted.api.url, "", "PUT", "/v1/kv/a", { body: { value: "1" } });
   expect(body["code"]).toBe("outcome-unknown");
