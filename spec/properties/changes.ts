@@ -10,11 +10,11 @@ export const oneChangeAtATime = invariant(
   "A log holds at most one configuration that was never committed, or two if the second leaves " +
     "the joint configuration of the first (thesis §4.1, §4.3).",
   (fail, { log }, { committed }) => {
-    const open = log.entries.flatMap(({ index, payload }) =>
-      payload.kind === "configuration" && index > committed.length
-        ? [{ index, members: payload.configuration }]
-        : [],
-    );
+    const open = log.entries
+      .filter(({ index }) => index > committed.length)
+      .flatMap(({ index, payload }) =>
+        payload.kind === "configuration" ? [{ index, members: payload.configuration }] : [],
+      );
     return open.every(({ index, members }, i) => {
       const before = open[i - 1];
       if (before === undefined) return true;

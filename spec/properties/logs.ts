@@ -95,8 +95,9 @@ export function committedConfiguration(
   { founding: bootstrap, committed }: CommittedHistory,
   length: number,
 ): Configuration {
-  for (const { entry } of committed.slice(0, length).reverse()) {
-    if (entry.payload.kind === "configuration") return entry.payload.configuration;
+  for (let at = Math.min(length, committed.length) - 1; at >= 0; at--) {
+    const { payload } = (committed[at] as CommittedEntry).entry;
+    if (payload.kind === "configuration") return payload.configuration;
   }
   return bootstrap;
 }
@@ -140,6 +141,7 @@ export function logViewOf({ state, durable }: ServerView): LogView {
  * where there is none. Entries that either log has compacted are taken to be equal.
  */
 export function firstDifference(before: Log, after: Log, length: LogIndex): LogIndex | null {
+  if (before === after && length <= lastIndex(after)) return null;
   const from = Math.max(baseIndex(before), baseIndex(after)) + 1;
   const mine = entriesBetween(before, from, length);
   const theirs = entriesBetween(after, from, Math.min(length, lastIndex(after)));

@@ -114,6 +114,8 @@ export function historyAfter(history: History, observation: HistoryObservation):
     case "elected":
       return { ...history, leaders: withLeader(history.leaders, observation.term, observation.id) };
     case "committed":
+      // Followers learn of a commit later, and a replay checks only a history that is new.
+      if ((observation.entries.at(-1)?.index ?? 0) <= history.committed.length) return history;
       return { ...history, committed: withCommitted(history.committed, observation) };
     default:
       return { ...history, reads: withRead(history, observation) };

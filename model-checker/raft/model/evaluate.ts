@@ -42,33 +42,45 @@ type Evaluate = <Over extends keyof AllViews>(
   ...view: AllViews[Over]
 ) => boolean;
 
-/** Whether `property` holds in the outcome of a step, with `evaluate` applied to each view. */
+/**
+ * Whether `property` holds in the outcome of a step, with `evaluate` applied to each view. It is
+ * not applied to a view that is the same in `passed`, a world in which the property holds.
+ */
 function holdsIn(
   property: Invariant,
   { world, steps, server, restart }: WorldStep,
   evaluate: Evaluate,
+  passed?: World,
 ): boolean {
   const { history } = world.environment;
   const views = property.over === "step" || property.over === "history" ? [] : viewsOf(world);
+  const isSame = (at: number): boolean => world.processes[at] === passed?.processes[at];
+  const isSameHistory = history === passed?.environment.history;
   switch (property.over) {
     case "step":
       return steps.every((step) => evaluate(property, [step.config.id], step));
     case "restart":
       return restart === undefined || evaluate(property, [restart.config.id], restart);
-    case "history":
-      return evaluate(property, [server ?? "The cluster"], history, world.kernel.withSessions);
+    case "history": {
+      const { withSessions } = world.kernel;
+      return isSameHistory || evaluate(property, [server ?? "The cluster"], history, withSessions);
+    }
     case "server":
-      return views.every((view) => evaluate(property, [view.id], view));
+      return views.every((view, at) => isSame(at) || evaluate(property, [view.id], view));
     case "cluster":
       return evaluate(property, [server ?? "The cluster"], views);
     case "pair": {
       const logs = views.map((view) => ({ id: view.id, log: logViewOf(view).log }));
+      const isSettled = (i: number, j: number): boolean => i === j || (isSame(i) && isSame(j));
       return logs.every((a, i) =>
-        logs.toSpliced(i, 1).every((b) => evaluate(property, [a.id, b.id], a.log, b.log)),
+        logs.every((b, j) => isSettled(i, j) || evaluate(property, [a.id, b.id], a.log, b.log)),
       );
     }
     case "server-history":
-      return views.every((view) => evaluate(property, [view.id], logViewOf(view), history));
+      return views.every(
+        (view, at) =>
+          (isSameHistory && isSame(at)) || evaluate(property, [view.id], logViewOf(view), history),
+      );
     case "quorum-history": {
       const holders = views.filter((view) =>
         evaluate(property, [view.id], logViewOf(view), history),
@@ -81,14 +93,18 @@ function holdsIn(
   }
 }
 
-/** The first property that the step into this world, or the world itself, violates, or null. */
+/**
+ * The first property that the step into this world, or the world itself, violates, or null.
+ * `passed` is an earlier world that satisfies them all. It only saves time.
+ */
 export function violationOf(
   outcome: WorldStep,
   properties = selectedProperties("all", outcome.world.kernel),
+  passed?: World,
 ): string | null {
   if (outcome.broken !== null) return KERNEL_INVARIANTS;
   const verdict: Evaluate = (property, _, ...view) => property.holds(...view);
-  return properties.find((property) => !holdsIn(property, outcome, verdict))?.name ?? null;
+  return properties.find((property) => !holdsIn(property, outcome, verdict, passed))?.name ?? null;
 }
 
 /**

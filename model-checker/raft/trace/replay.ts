@@ -112,7 +112,7 @@ export function replay(
     }
     steps.push(step);
     world = step.outcome.world;
-    const mismatch = verdictMismatch(trace, i + 1, step.outcome, conformance);
+    const mismatch = verdictMismatch(trace, i + 1, step.outcome, conformance, step.before);
     if (mismatch !== null) return fail(recorded.line, mismatch);
   }
   const { property } = trace;
@@ -157,7 +157,10 @@ export function notCovered(
   { kernel, actions }: Trace,
   steps: readonly ReplayStep[],
 ): readonly string[] {
-  const first = steps.find(({ digest }, at) => (actions[at]?.digest ?? digest) !== digest);
+  const first = steps.find((step, at) => {
+    const recorded = actions[at]?.digest ?? null;
+    return recorded !== null && recorded !== step.digest;
+  });
   if (first === undefined) return [];
   const origin =
     kernel === undefined ? "does not name its kernel" : `is of kernel revision ${kernel}`;
@@ -180,9 +183,20 @@ function replayStep(before: World, { line, text }: TraceAction): ReplayStep | { 
     const limit = outcome.outOfBounds ? " (out of the trace's bounds)" : "";
     return { why: `${text} is not possible here: ${outcome.refused}${limit}` };
   }
-  const digest = digestOfWorld(outcome.world);
-  const changes = changesOf(before, action, outcome);
-  return { line, text, action, before, outcome, digest, changes };
+  let digest: string | undefined;
+  let changes: readonly string[] | undefined;
+  // Both read the whole state, and most callers of a long replay need neither.
+  return {
+    ...{ line, text, action, before, outcome },
+    get digest(): string {
+      digest ??= digestOfWorld(outcome.world);
+      return digest;
+    },
+    get changes(): readonly string[] {
+      changes ??= changesOf(before, action, outcome);
+      return changes;
+    },
+  };
 }
 
 function digestMismatch(recorded: string, found: string): string {
@@ -204,8 +218,9 @@ function verdictMismatch(
   count: number,
   outcome: WorldStep,
   conformance: Conformance | null,
+  before?: World,
 ): string | null {
-  const { property, actions } = trace;
+  const { property, actions, prefix = 0 } = trace;
   const selected = selectedProperties(trace.properties, outcome.world.kernel).filter((it) =>
     isJudged(it, trace, count),
   );
@@ -215,7 +230,10 @@ function verdictMismatch(
   if (isLast && property === PROGRESS && missingGoals(outcome.world) !== null) return null;
   if (isLast && property === FAIR_PROGRESS && lassoFrom(outcome.world) !== null) return null;
   if (isLast && property !== null && violates(outcome, property, selected)) return null;
-  const violated = firstViolation(outcome, selected) ?? (isNonconforming ? CONFORMANCE : null);
+  // A goal was not judged in the states before the end of the prefix.
+  const passed = count > prefix ? before : undefined;
+  const violated =
+    firstViolation(outcome, selected, passed) ?? (isNonconforming ? CONFORMANCE : null);
   if (violated === null) {
     return isLast && property !== null
       ? trace.own === "goal"
@@ -245,9 +263,10 @@ function violates(outcome: WorldStep, property: string, selected: readonly Invar
 export function firstViolation(
   outcome: WorldStep,
   properties?: readonly Invariant[],
+  passed?: World,
 ): string | null {
   try {
-    return violationOf(outcome, properties);
+    return violationOf(outcome, properties, passed);
   } catch (error) {
     if (error instanceof PropertyError) throw error;
     return KERNEL_INVARIANTS;

@@ -5,6 +5,7 @@ import {
   defaultBounds,
   validateBounds,
 } from "../../../../model-checker/raft/model/bounds.ts";
+import { violationOf } from "../../../../model-checker/raft/model/evaluate.ts";
 import { initialWorld } from "../../../../model-checker/raft/model/world.ts";
 import { replay } from "../../../../model-checker/raft/trace/replay.ts";
 import { formatAction, parseAction } from "../../../../model-checker/raft/trace/schedule.ts";
@@ -15,7 +16,7 @@ import {
   traceOf,
   writtenBounds,
 } from "../../../../model-checker/raft/trace/trace.ts";
-import { always } from "../../../../spec/index.ts";
+import { always, invariant } from "../../../../spec/index.ts";
 
 const count = fc.oneof(fc.nat(9), fc.constant(Number.POSITIVE_INFINITY));
 const bounds: fc.Arbitrary<Bounds> = fc
@@ -162,6 +163,14 @@ describe("replay", () => {
     expect(outcome).toMatchObject({ ok: true, violation: null });
     expect(outcome.steps.map(({ text }) => text)).toEqual(schedule);
     expect(outcome.steps[2]?.changes).toEqual(["n2: follower -> down"]);
+  });
+
+  it("judges a server again only after an action has changed it", () => {
+    const judged: string[] = [];
+    const counting = invariant("server", "counts", "Holds.", (_, { id }) => judged.push(id) > 0);
+    const crash = replay(harmless).steps[2]!;
+    expect(violationOf(crash.outcome, [counting], crash.before)).toBeNull();
+    expect(judged).toEqual(["n2"]);
   });
 
   it("accepts a trace of nothing", () => {
