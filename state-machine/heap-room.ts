@@ -14,6 +14,8 @@ import {
   type State,
 } from "../kernel/index.ts";
 import { parseSessionCommand } from "./session-command.ts";
+import { reasonOf } from "./text-of.ts";
+import { silenceIfPromise } from "./unhandled-rejection.ts";
 
 /** The options of both servers. */
 export interface RoomOptions {
@@ -116,8 +118,9 @@ export class HeapRoom {
     const why = this.refusal(held);
     if (why !== undefined) {
       for (const proposal of queue.splice(0)) {
-        if (proposal.isRecord || this.#isWanted(proposal.command)) queue.push(proposal);
-        else refuse(proposal, why);
+        const refusal = proposal.isRecord ? undefined : this.#refusalOf(proposal.command, why);
+        if (refusal === undefined) queue.push(proposal);
+        else refuse(proposal, refusal);
       }
       // No snapshot would end the wait.
       if (held.isFailing) return queue.length;
@@ -135,11 +138,15 @@ export class HeapRoom {
     return count;
   }
 
-  #isWanted(command: string): boolean {
+  /** Undefined if `acceptWhenFull` picks `command`. Otherwise `why`, with that option's error. */
+  #refusalOf(command: string, why: string): string | undefined {
     try {
-      return this.#accepts(command) === true;
-    } catch {
-      return false;
+      const answer: unknown = this.#accepts(command);
+      if (answer === true) return undefined;
+      silenceIfPromise(answer);
+      return answer ? `${why}. \`acceptWhenFull\` must return true or false, at once` : why;
+    } catch (error) {
+      return `${why}. \`acceptWhenFull\` threw: ${reasonOf(error)}`;
     }
   }
 }

@@ -11,3 +11,8 @@ export function textOf(value: unknown): string {
   const fields = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
   return `{${fields.map(([name, part]) => `${JSON.stringify(name)}:${textOf(part)}`).join(",")}}`;
 }
+
+/** The message of an error, or else the thrown value as text. */
+export function reasonOf(error: unknown): string {
+  return error instanceof Error ? error.message : textOf(error);
+}

@@ -9,7 +9,7 @@ import {
   type ServerId,
   type State,
 } from "../../kernel/index.ts";
-import { textOf } from "../text-of.ts";
+import { reasonOf } from "../text-of.ts";
 import { type Finding, IS_OLD, peersAlarm, type Remedies } from "./advice.ts";
 import { Attendance, type Own } from "./attendance.ts";
 import type { Answer, Call, Note } from "./notes.ts";
@@ -412,8 +412,4 @@ export class Seals<S> {
     this.abandon();
     this.rebuild = new ReplayCheck(this.#options.sealer, judgement.verdict.seal);
   }
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : textOf(error);
 }

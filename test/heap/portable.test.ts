@@ -44,6 +44,19 @@ it("a new client of `withSessions` can shrink a full state", async () => {
   expect(await cluster.wait(deleting)).toMatchObject({ response: null });
 });
 
+it.each([
+  ["threw: ", (text: string) => JSON.parse(text).isDelete],
+  ["must return true or false", (text: string) => text.match(/^delete/)],
+  ["must return true or false", async (text: string) => JSON.parse(text).isDelete],
+])("a refusal says that `acceptWhenFull` %s", async (error, acceptWhenFull) => {
+  const cluster = new Cluster(documents, { ...room, acceptWhenFull });
+  const leader = await cluster.found(["a"]);
+  await cluster.wait(Promise.allSettled(times(100, (at) => leader.propose(put(at)))));
+  const deleting = cluster.wait(leader.propose("delete 0"));
+  await expect(deleting).rejects.toThrow(FULL);
+  await expect(deleting).rejects.toThrow(`\`acceptWhenFull\` ${error}`);
+});
+
 it("a larger limit takes commands at once", async () => {
   const cluster = new Cluster(documents, room);
   const full = await cluster.found(["a"]);
