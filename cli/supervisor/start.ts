@@ -3,7 +3,7 @@ import { CHECKERS } from "./checkers.ts";
 
 /** Runs `quorate ARGS`. */
 export async function start(args: readonly string[]): Promise<void> {
-  if (CHECKERS.includes(args[0] ?? "") && canSupervise(args)) {
+  if (CHECKERS.includes(args[0] ?? "") && canSupervise()) {
     const { attachToSupervisor } = await import("./supervised.ts");
     if (!attachToSupervisor()) return (await import("./supervise.ts")).supervise(args);
   }
@@ -13,9 +13,11 @@ export async function start(args: readonly string[]): Promise<void> {
 }
 
 /** Windows cannot pass a signal on, a debugger wants the checker, and permissions may forbid it. */
-function canSupervise(args: readonly string[]): boolean {
-  // The supervisor reads the checker's errors from a socket, which has no such name.
-  if (args.some((it) => /\/(?:dev\/stderr|fd\/2)$/.test(it))) return false;
+function canSupervise(): boolean {
+  if (process.platform === "win32") return false;
   const flags = [process.env["NODE_OPTIONS"], ...process.execArgv].join(" ");
-  return process.platform !== "win32" && !/--inspect|--permission/.test(flags);
+  const [flag] = /--(?:inspect(?:-brk|-wait)?|permission)(?![\w-])/.exec(flags) ?? [];
+  if (flag !== undefined)
+    process.stderr.write(`quorate: under ${flag}, a full heap aborts a check without a report\n`);
+  return flag === undefined;
 }

@@ -72,6 +72,22 @@ describe.skipIf(process.platform === "win32")("the supervisor of a checker", () 
     expect(status).toBe(2);
   });
 
+  it("supervises a checker that writes a file to /dev/stderr", async () => {
+    const preload = moduleOf(`if (process.env.QUORATE_SUPERVISOR) console.log("supervised");`);
+    const trace = file("one.trace", "timeout n1\n");
+    const ran = await quorate(["replay", trace, "--svg", "/dev/stderr"], { preload });
+    expect(ran).toMatchObject({ code: 0, stderr: expect.stringContaining("</svg>") });
+    expect(ran.stdout).toMatch(/^supervised\n/);
+  });
+
+  it.each([
+    ["--inspect=127.0.0.1:0", true],
+    ["--inspect-port=0", false],
+  ])("says whether %s leaves a checker without it", async (NODE_OPTIONS, isSaid) => {
+    const { stderr } = await quorate(["replay", "none.trace"], { env: { NODE_OPTIONS } });
+    expect(stderr.includes("under --inspect, a full heap aborts")).toBe(isSaid);
+  });
+
   it("leaves no endless evaluation behind when it is killed", async () => {
     const endless = "PrintT(x) /\\ x' = x /\\ \\A a, b, c \\in 1..100000 : a + b + c > x";
     const supervisor = spawn(process.execPath, [MAIN, ...tlaCheck("Endless", "0", endless)]);
