@@ -101,11 +101,12 @@ export class Replica<S, R> {
 
   /** What the seals and the check of snapshots have found. */
   get alarms(): readonly string[] {
-    const { refusal = [], alarms = [] } = this.seals ?? {};
-    const ofSeals = alarms.concat(refusal).map((it) => `${WRONG_STATE}: ${it}`);
-    if (this.#failure !== undefined) return [...ofSeals, this.#failure];
-    const doubts = this.#trials?.check.doubts ?? [];
-    return [...ofSeals, ...doubts.map(({ text }) => `this server ${text}`)];
+    const { seals } = this;
+    const alarms = seals?.alarms.map((it) => `${WRONG_STATE}: ${it}`) ?? [];
+    if (seals?.refusal) alarms.push(`${WRONG_STATE}: ${seals.refusal}`);
+    if (this.#failure !== undefined) return [...alarms, this.#failure];
+    for (const { text } of this.#trials?.check.doubts ?? []) alarms.push(`this server ${text}`);
+    return alarms;
   }
 
   /**

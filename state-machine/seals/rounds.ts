@@ -54,9 +54,10 @@ export class Rounds {
 
   /** The other members that say that their states differ. */
   get disputants(): readonly ServerId[] {
-    const isOther = (id: ServerId): boolean => id !== this.#id;
-    const peers = [...this.#answers].flatMap(([id, it]) => (it.disputes === undefined ? [] : id));
-    return peers.filter(isOther).sort();
+    const peers: ServerId[] = [];
+    for (const [id, { disputes }] of this.#answers)
+      if (disputes !== undefined && id !== this.#id) peers.push(id);
+    return peers.sort();
   }
 
   /** Whether a member's seal differs from the leader's, in a round that has no verdict yet. */
@@ -77,7 +78,10 @@ export class Rounds {
     if (!isSameRound(answer, this.call) || answer.status === "waiting") return;
     if (answer.status === "missed" || this.#outdatesVerdict(peer, answer))
       this.#needsAnother = true;
+    // The leader hears itself after each batch of inputs, mostly with the same seal.
+    const isRepeated = this.#ballots.has(peer) && isSameSeal(answer, last);
     this.#ballots.set(peer, answer);
+    if (isRepeated) return;
     if (peer === this.#id && this.#answeredAt === undefined) {
       this.#answeredAt = now;
       if (!this.#isRepeat) this.#pass.next = answer.next ?? "";
@@ -154,4 +158,8 @@ export class Rounds {
     const kind = own.seal && theirs.seal ? likenessOf(own.seal, theirs.seal).kind : "unknown";
     this.compared.set(peer, { at: this.call.at, kind });
   }
+}
+
+function isSameSeal(one: Answer, other: Answer | undefined): boolean {
+  return one.status === other?.status && one.seal === other.seal;
 }

@@ -221,7 +221,7 @@ export class Seals<S> {
 
   /** Called after each batch of inputs, with the kernel's state. */
   tick(state: State): void {
-    const { id, electionTimeout, now } = this.#options;
+    const { id, electionTimeout } = this.#options;
     const printer = this.#printer;
     const { voters, outgoingVoters, learners } = configurationOf(state);
     this.#hasPeers = voters.length > 1 || outgoingVoters.length > 0;
@@ -235,9 +235,10 @@ export class Seals<S> {
     const rounds = this.#rounds;
     if (rounds === undefined || this.#isUseless) return;
     const { call } = rounds;
-    rounds.heard(id, this.#answer(state), now());
+    const now = this.#options.now();
+    rounds.heard(id, this.#answer(state), now);
     rounds.tick(state, {
-      now: now(),
+      now,
       changedAt: this.#changedAt,
       restMs: printer.restMs,
       patience: PATIENCE * electionTimeout + 4 * printer.ms,
@@ -297,12 +298,13 @@ export class Seals<S> {
     this.#rounds?.hurryFor(peer);
   }
 
-  #answer({ currentTerm }: State): Answer {
+  #answer({ currentTerm: term }: State): Answer {
     const { call, own } = this.#attendance;
     const { standing, disputes, hasLed } = this.#soundness;
-    const always = { term: currentTerm, standing, disputes, hasLed };
-    if (call?.term === currentTerm) return { ...always, number: call.number, ...own };
-    return { ...always, number: 0, status: "waiting" };
+    if (call?.term !== term)
+      return { term, standing, disputes, hasLed, number: 0, status: "waiting" };
+    const { status, seal, next } = own;
+    return { term, standing, disputes, hasLed, number: call.number, status, seal, next };
   }
 
   /** No state becomes a snapshot while a comparison may still show that it is wrong. */

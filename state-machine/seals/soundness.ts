@@ -64,7 +64,9 @@ export class Soundness {
   }
 
   get alarms(): readonly string[] {
-    return [this.#doubt?.text, this.#replayAlarm, this.#rebuiltAlarm].flatMap((it) => it ?? []);
+    return [this.#doubt?.text, this.#replayAlarm, this.#rebuiltAlarm].filter(
+      (it) => it !== undefined,
+    );
   }
 
   /** The range in which it differs from a seal that stood; "" if there are no ranges. */
