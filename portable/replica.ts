@@ -197,6 +197,7 @@ export class Replica<S, R> {
     try {
       const image = inForm(storableForm(cluster.hasOlderMember), () => this.#snapshot());
       this.#failure = undefined;
+      this.room.measured(image.length, this.held);
       this.#noteSnapshot(image);
       return { image, fields: fieldsToRecord(this.#machine, this.state, this.fields) };
     } catch (error) {
@@ -269,8 +270,14 @@ export class Replica<S, R> {
   }
 
   get held(): Held {
-    const since = this.#charsSince + this.#charsKept;
-    return { snapshot: this.#snapshotChars, since, isFailing: this.#charsKept > 0 };
+    return {
+      snapshot: this.#snapshotChars,
+      since: this.#charsSince + this.#charsKept,
+      isFailing: this.#charsKept > 0,
+      index: this.#snapshotIndex,
+      entries: this.index - this.#snapshotIndex,
+      hasOutgrownTrials: this.#trials?.check.isSmall === false,
+    };
   }
 
   get isShortOfRoom(): boolean {

@@ -5,12 +5,16 @@
  * Only a snapshot tells the size of a state. So each command since the last one counts as growth.
  * If that sum reaches the limit, the server takes a snapshot, and only a state that has really
  * reached the limit is refused. The live heap does not count: the program may use it otherwise.
+ *
+ * A short command may make much state. So if the state has lately grown by more than its commands,
+ * each entry also counts for that excess. This too only brings the next snapshot forward.
  */
 import {
   baseIndex,
   type Entry,
   entriesBetween,
   type LogIndex,
+  lastIndex,
   type State,
 } from "../kernel/index.ts";
 import { parseSessionCommand } from "./session-command.ts";
@@ -38,6 +42,11 @@ export interface Held {
   readonly since: number;
   /** The last attempt at a snapshot has failed, so the log stays. */
   readonly isFailing: boolean;
+  /** The entry of that snapshot, and how many were applied since. */
+  readonly index?: LogIndex;
+  readonly entries?: number;
+  /** The state has become too large for trial snapshots. */
+  readonly hasOutgrownTrials?: boolean;
 }
 
 interface Proposal {
@@ -52,6 +61,8 @@ export const ENTRY_CHARS = 100;
 const OVERSHOOT = 1.25;
 /** A state near the limit is measured again after commands of this share of the limit. */
 const SPACING = 1 / 8;
+/** Half the size at which trials end. Commands of less than this do not explain such a state. */
+const FEW_CHARS = 1 << 17;
 /** A full server rests so long between two snapshots, and a second more for each 5 MB. */
 const REST_MS = 5000;
 const BYTES_PER_MS = 5000;
@@ -67,6 +78,8 @@ export class HeapRoom {
   readonly #limit: number;
   readonly #accepts: (command: string) => boolean;
   #attemptedAt = Number.NEGATIVE_INFINITY;
+  /** By how much an entry has outgrown its command between the last two snapshots, on average. */
+  #excess: number | undefined;
 
   /** `hasSessions` says that the machine is inside `withSessions`. */
   constructor(options: RoomOptions, hasSessions: boolean) {
@@ -81,7 +94,10 @@ export class HeapRoom {
   }
 
   /** Whether to measure the state now. That snapshot waits for no follower. */
-  needsSnapshot({ snapshot, since, isFailing }: Held, now: number): boolean {
+  needsSnapshot(held: Held, now: number): boolean {
+    const { snapshot, isFailing, entries = 0 } = held;
+    if (this.#isUnexplained(held)) return true;
+    const since = held.since + entries * this.#excessIn(held);
     if (since === 0 || snapshot + since < this.#limit) return false;
     if (!isFailing && since >= SPACING * this.#limit) return true;
     const hasRested = now - this.#attemptedAt >= REST_MS + (snapshot + since) / BYTES_PER_MS;
@@ -91,6 +107,13 @@ export class HeapRoom {
   /** Call it when a snapshot begins. */
   attempted(now: number): void {
     this.#attemptedAt = now;
+  }
+
+  /** Call it with the `size` of a new snapshot, and with what the server held before that. */
+  measured(size: number, { snapshot, since, entries = 0 }: Held): void {
+    // A full server takes only commands that shrink its state, which say nothing of the others.
+    if (entries === 0 || snapshot >= this.#limit) return;
+    this.#excess = Math.max(0, size - snapshot - since) / entries;
   }
 
   /** Why the server takes no more commands; undefined if it does. */
@@ -127,15 +150,32 @@ export class HeapRoom {
     }
     const first = Math.max(applied, baseIndex(log)) + 1;
     const unapplied = first > commitIndex ? 0 : charsOf(entriesBetween(log, first, commitIndex));
-    let size =
-      Math.min(held.snapshot, this.#limit) + held.since + role.uncommittedChars + unapplied;
+    const chars = held.since + role.uncommittedChars + unapplied;
+    const excess = this.#excessIn(held);
+    const entries = (held.entries ?? 0) + lastIndex(log) + 1 - first;
+    let size = Math.min(held.snapshot, this.#limit) + chars + entries * excess;
     let count = 0;
     for (const { command } of queue) {
       if (size >= OVERSHOOT * this.#limit) break;
-      size += command.length;
+      size += command.length + excess;
       count++;
     }
     return count;
+  }
+
+  /** Whether the state is far larger than its commands, and no snapshot has told by how much. */
+  #isUnexplained({ snapshot, since, hasOutgrownTrials = false }: Held): boolean {
+    const isFirst = this.#attemptedAt === Number.NEGATIVE_INFINITY && this.#limit !== Infinity;
+    return isFirst && hasOutgrownTrials && since > 0 && snapshot + since < FEW_CHARS;
+  }
+
+  /**
+   * After a start, only the average of all entries is known. While snapshots fail, none could
+   * correct an estimate, so commands would wait for ever.
+   */
+  #excessIn({ snapshot, index = 0, isFailing }: Held): number {
+    if (isFailing || snapshot >= this.#limit) return 0;
+    return this.#excess ?? (index === 0 ? 0 : snapshot / index);
   }
 
   /** Undefined if `acceptWhenFull` picks `command`. Otherwise `why`, with that option's error. */

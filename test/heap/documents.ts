@@ -1,9 +1,10 @@
-/** A machine whose commands set, delete or spoil documents of 1,000 characters. */
+/** A machine whose commands set, delete or spoil documents of 1,000 characters, or make blanks. */
 export const documents = {
   initial: {} as Record<string, unknown>,
   apply(state: Record<string, unknown>, command: string) {
     const [verb, name = "", text] = command.split(" ");
     if (verb === "delete") delete state[name];
+    else if (verb === "blank") state[name] = "x".repeat(20_000);
     else state[name] = verb === "spoil" ? /no snapshot keeps this/ : text;
     return { state, response: null };
   },

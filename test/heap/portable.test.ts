@@ -33,6 +33,26 @@ it("a flood stops near the limit, also after a restart, until the state has shru
   await cluster.wait(leader.propose(put("more")));
 });
 
+it("short commands that make a large state stop near the limit, also after a restart", async () => {
+  const maxStateBytes = 2e6;
+  const cluster = new Cluster(documents, { maxStateBytes });
+  let leader = await cluster.found(["a"]);
+  for (let at = 0; at < 30; at++) await cluster.wait(leader.propose(`blank first-${at}`));
+  await cluster.restart("a");
+  leader = await cluster.leader();
+  await cluster.wait(Promise.allSettled(times(1000, (at) => leader.propose(`blank ${at}`))));
+  const share = (leader.stale(sizeOf) * 20_000) / maxStateBytes;
+  // The average after a restart includes the entries without a command, so it is a little low.
+  expect(share).toSatisfy((it: number) => it > 0.95 && it < 1.4);
+});
+
+it("commands as large as what they add cause no early snapshot", async () => {
+  const cluster = new Cluster(documents, { maxStateBytes: 2e6 });
+  const leader = await cluster.found(["a"]);
+  for (let at = 0; at < 400; at++) await cluster.wait(leader.propose(put(at)));
+  expect(leader.status().snapshotIndex).toBe(0);
+});
+
 it("a new client of `withSessions` can shrink a full state", async () => {
   const cluster = new Cluster(withSessions(documents, { maxSessions: 9 }), room);
   const leader = await cluster.found(["a"]);
