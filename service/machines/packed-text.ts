@@ -40,6 +40,8 @@ export function unpackedKey(key: string): string {
 const BEYOND_LATIN_1 = /[\u0100-\uffff]/g;
 /** An escape adds five characters, so this lengthens a command by at most a twelfth. */
 const CHARS_PER_ESCAPE = 64;
+/** In a shorter command, escapes would cost much of the time of a write, and save little heap. */
+const MIN_ESCAPED_CHARS = 256;
 /** Below the kernel's limit on a command, so that no write is refused for its escapes. */
 const MAX_ESCAPED_CHARS = 1_000_000;
 
@@ -48,6 +50,7 @@ const MAX_ESCAPED_CHARS = 1_000_000;
  * needs half the heap in the log of each server.
  */
 export function narrowedJson(json: string): string {
+  if (json.length < MIN_ESCAPED_CHARS) return json;
   const most = Math.min(json.length / CHARS_PER_ESCAPE, (MAX_ESCAPED_CHARS - json.length) / 5);
   let narrow = "";
   let from = 0;

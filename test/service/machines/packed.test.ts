@@ -83,6 +83,11 @@ it("escapes keep the JSON of a command, and lengthen it by at most a twelfth", a
   expect(escaped).toBeGreaterThan(20);
 });
 
+it("a short command gets no escapes", () => {
+  const json = JSON.stringify({ op: "put", key: "a", value: "€".padEnd(100, "x") });
+  expect(narrowedJson(json)).toBe(json);
+});
+
 it("escapes take no command beyond the kernel's limit", () => {
   const json = JSON.stringify("€".repeat(100) + "\x01".repeat(174_700));
   expect(json.length).toBeLessThan(2 ** 20);
