@@ -1,4 +1,7 @@
-/** 64 clients try to write ten times `dataBytes` to servers with the default limit on their data. */
+/**
+ * 64 clients try to write ten times `dataBytes` to servers with the default limit on their data.
+ * Then all servers crash, and start again with the same heap.
+ */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failed, makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
@@ -7,6 +10,11 @@ import { ServerProcess } from "./process.ts";
 import type { TrialOptions } from "./trial.ts";
 
 const CLIENTS = 64;
+/**
+ * On a busy computer the servers shed load, and one write may wait for minutes. And after an
+ * attempt that has timed out, the client would report a refusal as an unknown outcome.
+ */
+const PATIENCE = { deadline: 600_000, attemptTimeout: 60_000 };
 
 export interface Flood {
   /** The keys that were accepted. */
@@ -19,16 +27,24 @@ export interface Flood {
   readonly resident: number;
 }
 
-/** Throws if a server ends, if a write fails for another reason, or if deletes make no room. */
+/**
+ * Throws if a server ends, if a write fails for another reason, if deletes make no room, or if a
+ * server lacks an acknowledged write after its restart.
+ */
 export async function floodTrial(options: TrialOptions): Promise<Flood> {
   const servers = serversOf(options);
   const endpoints = servers.map(({ url }) => url);
   const clients = Array.from({ length: CLIENTS }, () =>
-    makePromiseClient({ endpoints, deadline: 120_000 }),
+    makePromiseClient({ endpoints, ...PATIENCE }),
   );
   try {
     for (const server of servers) server.start();
-    const flooded = flood(clients, options);
+    const flooded = flood(clients, options).then(async (it) => {
+      await Promise.all(servers.map((server) => server.kill()));
+      for (const server of servers) server.start();
+      for (const server of servers) await assertHasAll(server, it.keys, options);
+      return it;
+    });
     let [data, result] = [0, null as Awaited<typeof flooded> | null];
     while (result === null) {
       result = await Promise.race([flooded, sleep(200, null)]);
@@ -69,13 +85,12 @@ async function flood(
   { dataBytes, valueChars }: TrialOptions,
 ): Promise<Pick<Flood, "keys" | "refusals">> {
   const [keys, refusals]: [string[], number[]] = [[], []];
-  const value = "€".padEnd(valueChars, "x");
   let puts = 0;
   const write = async (client: PromiseClient): Promise<void> => {
     while (puts * valueChars < 10 * dataBytes) {
       const [key, began] = [`key ${puts++}`, performance.now()];
       try {
-        await client.put(key, value);
+        await client.put(key, valueAt(key, valueChars));
         keys.push(key);
       } catch (error) {
         if (!(error instanceof Failed && error.code === "data-limit")) throw error;
@@ -88,7 +103,34 @@ async function flood(
   await Promise.all(clients.map(write));
   for (const [at, key] of keys.slice(0, CLIENTS).entries()) {
     await clients[at]?.delete(key);
-    await clients[at]?.put(key.toUpperCase(), value);
+    const other = key.toUpperCase();
+    await clients[at]?.put(other, valueAt(other, valueChars));
+    keys[at] = other;
   }
   return { keys, refusals };
+}
+
+function valueAt(key: string, chars: number): string {
+  return `${key} €`.padEnd(chars, "x");
+}
+
+/** Each server answers a linearizable read from its own state. */
+async function assertHasAll(
+  { id, url }: ServerProcess,
+  keys: readonly string[],
+  { valueChars }: TrialOptions,
+): Promise<void> {
+  const client = makePromiseClient({ endpoints: [url], ...PATIENCE });
+  const missing = new Set(keys);
+  try {
+    for (let after: string | null = ""; after !== null;) {
+      const page = await client.list({ limit: 1000, ...(after !== "" && { after }) });
+      for (const { key, value } of page.items)
+        if (value === valueAt(key, valueChars)) missing.delete(key);
+      after = page.next;
+    }
+  } finally {
+    await client.close();
+  }
+  if (missing.size > 0) throw new Error(`${id} has lost ${missing.size} acknowledged writes`);
 }

@@ -37,14 +37,23 @@ it.each([1, 10])(
   },
 );
 
-it("servers survive 64 clients that write ten times their default limit", async () => {
-  const [memoryBytes, valueChars, port] = [384 * 2 ** 20, 100_000, await freePort()];
-  const dataBytes = roomForData(memoryBytes / 2);
-  const ports = [0, 1, 2, 1000, 1001, 1002].map((offset) => port + offset);
-  const options = { main: MAIN, dataBytes, valueChars, memoryBytes, ports };
-  const { keys, refusals, data, resident } = await floodTrial(options);
-  expect(keys.length + refusals.length).toBe(Math.ceil((10 * dataBytes) / valueChars));
-  expect(data).toBeGreaterThan(dataBytes - 2 * valueChars);
-  expect(data).toBeLessThanOrEqual(dataBytes);
-  expect(resident).toBeLessThan(memoryBytes);
-});
+// Twice the smallest heap is less memory than the manual asks for, which is 384 MiB for its data.
+it.each([
+  [128, 384],
+  [192, 384],
+  [512, 1024],
+])(
+  "servers with %i MiB of heap survive ten times their limit, and lose nothing in a restart",
+  { timeout: 900_000 },
+  async (heap, mostResident) => {
+    const [memoryBytes, valueChars, port] = [2 * heap * 2 ** 20, 100_000, await freePort()];
+    const dataBytes = roomForData(memoryBytes / 2);
+    const ports = [0, 1, 2, 1000, 1001, 1002].map((offset) => port + offset);
+    const options = { main: MAIN, dataBytes, valueChars, memoryBytes, ports };
+    const { keys, refusals, data, resident } = await floodTrial(options);
+    expect(keys.length + refusals.length).toBe(Math.ceil((10 * dataBytes) / valueChars));
+    expect(data).toBeGreaterThan(dataBytes - 2 * valueChars);
+    expect(data).toBeLessThanOrEqual(dataBytes);
+    expect(resident).toBeLessThan(mostResident * 2 ** 20);
+  },
+);
