@@ -4,16 +4,18 @@
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Failed, makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
+import {
+  Failed,
+  makePromiseClient,
+  type PromiseClient,
+  Unknown,
+} from "../../service/client/index.ts";
 import { cleanUp, makeTempDirectory } from "../shell/process.ts";
 import { ServerProcess } from "./process.ts";
 import type { TrialOptions } from "./trial.ts";
 
 const CLIENTS = 64;
-/**
- * On a busy computer the servers shed load, and one write may wait for minutes. And after an
- * attempt that has timed out, the client would report a refusal as an unknown outcome.
- */
+/** On a busy computer the servers shed load, and one write may wait for minutes. */
 const PATIENCE = { deadline: 600_000, attemptTimeout: 60_000 };
 
 export interface Flood {
@@ -93,7 +95,7 @@ async function flood(
         await client.put(key, valueAt(key, valueChars));
         keys.push(key);
       } catch (error) {
-        if (!(error instanceof Failed && error.code === "data-limit")) throw error;
+        if (!isDataLimit(error)) throw error;
         refusals.push(performance.now() - began);
       }
     }
@@ -108,6 +110,12 @@ async function flood(
     keys[at] = other;
   }
   return { keys, refusals };
+}
+
+/** If an earlier attempt has timed out, the client reports the refusal as an unknown outcome. */
+function isDataLimit(error: unknown): boolean {
+  if (error instanceof Unknown) return error.message.startsWith("data-limit: ");
+  return error instanceof Failed && error.code === "data-limit";
 }
 
 function valueAt(key: string, chars: number): string {
