@@ -101,11 +101,12 @@ export class Replica<S, R> {
 
   /** What the seals and the check of snapshots have found. */
   get alarms(): readonly string[] {
-    const { refusal = [], alarms = [] } = this.seals ?? {};
-    const ofSeals = alarms.concat(refusal).map((it) => `${WRONG_STATE}: ${it}`);
-    if (this.#failure !== undefined) return [...ofSeals, this.#failure];
-    const doubts = this.#trials?.check.doubts ?? [];
-    return [...ofSeals, ...doubts.map(({ text }) => `this server ${text}`)];
+    const { seals } = this;
+    const alarms = seals?.alarms.map((it) => `${WRONG_STATE}: ${it}`) ?? [];
+    if (seals?.refusal) alarms.push(`${WRONG_STATE}: ${seals.refusal}`);
+    if (this.#failure !== undefined) return [...alarms, this.#failure];
+    for (const { text } of this.#trials?.check.doubts ?? []) alarms.push(`this server ${text}`);
+    return alarms;
   }
 
   /**
@@ -196,6 +197,7 @@ export class Replica<S, R> {
     try {
       const image = inForm(storableForm(cluster.hasOlderMember), () => this.#snapshot());
       this.#failure = undefined;
+      this.room.measured(image.length, this.held);
       this.#noteSnapshot(image);
       return { image, fields: fieldsToRecord(this.#machine, this.state, this.fields) };
     } catch (error) {
@@ -268,8 +270,14 @@ export class Replica<S, R> {
   }
 
   get held(): Held {
-    const since = this.#charsSince + this.#charsKept;
-    return { snapshot: this.#snapshotChars, since, isFailing: this.#charsKept > 0 };
+    return {
+      snapshot: this.#snapshotChars,
+      since: this.#charsSince + this.#charsKept,
+      isFailing: this.#charsKept > 0,
+      index: this.#snapshotIndex,
+      entries: this.index - this.#snapshotIndex,
+      hasOutgrownTrials: this.#trials?.check.isSmall === false,
+    };
   }
 
   get isShortOfRoom(): boolean {
