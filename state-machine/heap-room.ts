@@ -43,10 +43,10 @@ export interface Held {
   /** The last attempt at a snapshot has failed, so the log stays. */
   readonly isFailing: boolean;
   /** The entry of that snapshot, and how many were applied since. */
-  readonly index?: LogIndex;
-  readonly entries?: number;
+  readonly index: LogIndex;
+  readonly entries: number;
   /** The state has become too large for trial snapshots. */
-  readonly hasOutgrownTrials?: boolean;
+  readonly hasOutgrownTrials: boolean;
 }
 
 interface Proposal {
@@ -95,7 +95,7 @@ export class HeapRoom {
 
   /** Whether to measure the state now. That snapshot waits for no follower. */
   needsSnapshot(held: Held, now: number): boolean {
-    const { snapshot, isFailing, entries = 0 } = held;
+    const { snapshot, isFailing, entries } = held;
     if (this.#isUnexplained(held)) return true;
     const since = held.since + entries * this.#excessIn(held);
     if (since === 0 || snapshot + since < this.#limit) return false;
@@ -110,7 +110,7 @@ export class HeapRoom {
   }
 
   /** Call it with the `size` of a new snapshot, and with what the server held before that. */
-  measured(size: number, { snapshot, since, entries = 0 }: Held): void {
+  measured(size: number, { snapshot, since, entries }: Held): void {
     // A full server takes only commands that shrink its state, which say nothing of the others.
     if (entries === 0 || snapshot >= this.#limit) return;
     this.#excess = Math.max(0, size - snapshot - since) / entries;
@@ -152,7 +152,7 @@ export class HeapRoom {
     const unapplied = first > commitIndex ? 0 : charsOf(entriesBetween(log, first, commitIndex));
     const chars = held.since + role.uncommittedChars + unapplied;
     const excess = this.#excessIn(held);
-    const entries = (held.entries ?? 0) + lastIndex(log) + 1 - first;
+    const entries = held.entries + lastIndex(log) + 1 - first;
     let size = Math.min(held.snapshot, this.#limit) + chars + entries * excess;
     let count = 0;
     for (const { command } of queue) {
@@ -164,7 +164,7 @@ export class HeapRoom {
   }
 
   /** Whether the state is far larger than its commands, and no snapshot has told by how much. */
-  #isUnexplained({ snapshot, since, hasOutgrownTrials = false }: Held): boolean {
+  #isUnexplained({ snapshot, since, hasOutgrownTrials }: Held): boolean {
     const isFirst = this.#attemptedAt === Number.NEGATIVE_INFINITY && this.#limit !== Infinity;
     return isFirst && hasOutgrownTrials && since > 0 && snapshot + since < FEW_CHARS;
   }
@@ -173,7 +173,7 @@ export class HeapRoom {
    * After a start, only the average of all entries is known. While snapshots fail, none could
    * correct an estimate, so commands would wait for ever.
    */
-  #excessIn({ snapshot, index = 0, isFailing }: Held): number {
+  #excessIn({ snapshot, index, isFailing }: Held): number {
     if (isFailing || snapshot >= this.#limit) return 0;
     return this.#excess ?? (index === 0 ? 0 : snapshot / index);
   }

@@ -50,6 +50,7 @@ export function driverPartsOf<S, R>(
         const stateBytes = Math.max(imageBytes, options.bytesInHeap?.(replica.at.state) ?? 0);
         return roomForLog(options.heapLimit ?? Infinity, disk ? 0 : stateBytes);
       },
+      hasOutgrownTrials: maker.hasOutgrownTrials,
       canSkipImage: disk?.canSkipImage ?? false,
       mayServe: (peer) => disk?.images.mayServe(peer) ?? true,
       isReady: () => applier.prepare("snapshot"),
@@ -73,8 +74,7 @@ export function driverPartsOf<S, R>(
     fitness.takesSnapshot(peer) && !io.isReadingFor(peer.id);
   const batcher = new RequestBatcher<S, R>({ ...own, snapshots, fitness, removals, isSendingTo });
   const health = new Health<S, R>({ ...own, snapshots, applier, batcher });
-  maker.restored(boot.snapshotBytes ?? 0);
-  maker.tryOut();
+  maker.begin(boot.snapshotBytes ?? 0);
   return { ...own, maker, snapshots, applier, fitness, removals, batcher, health };
 }
 

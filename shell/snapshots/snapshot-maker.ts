@@ -38,10 +38,22 @@ export class SnapshotMaker<S, R> {
   /** The snapshots and backups that still read a state. */
   readonly readers = new StateReaders();
   readonly #host: MakerHost<S, R>;
+  /** A large `initial` says nothing of what commands add. */
+  #beganSmall = false;
 
   constructor(host: MakerHost<S, R>) {
     this.#host = host;
   }
+
+  /** The server starts with a snapshot of this size, or 0. */
+  begin(bytes: number): void {
+    this.restored(bytes);
+    this.tryOut();
+    this.#beganSmall = this.#host.trials?.check.isSmall ?? false;
+  }
+
+  /** Whether commands have made the state too large for trial snapshots. */
+  readonly hasOutgrownTrials = (): boolean => this.#beganSmall && !this.#host.trials?.check.isSmall;
 
   /** Begins to store the machine's present state. */
   save(snapshot: Snapshot, isForPeer: boolean): void {

@@ -60,6 +60,8 @@ export interface SnapshotsHost {
   readonly roomForLog: (imageBytes: number) => number;
   /** Absent if the size of the state is not limited here. */
   readonly room?: HeapRoom | undefined;
+  /** Whether commands have made the state too large for trial snapshots. */
+  readonly hasOutgrownTrials?: () => boolean;
   readonly canSkipImage: boolean;
   /** Whether `peer` may get an image of the machine now. If absent, every peer may. */
   readonly mayServe?: (peer: ServerId) => boolean;
@@ -132,10 +134,12 @@ export class Snapshots {
     const from = isMeasured ? pending.index : base;
     const to = Math.min(applied, commitIndex);
     const snapshot = isMeasured ? pending.imageBytes : this.#imageBytes;
-    if (to <= from) return { snapshot, since: 0, isFailing: false };
-    this.#chars.follow(log, to);
-    const since = this.#chars.between(from, to) + ENTRY_CHARS * (to - from);
-    return { snapshot, since, isFailing: this.#isGone || (this.#failed?.index ?? 0) > from };
+    const hasOutgrownTrials = this.#host.hasOutgrownTrials?.() ?? false;
+    const entries = Math.max(0, to - from);
+    if (entries > 0) this.#chars.follow(log, to);
+    const since = entries === 0 ? 0 : this.#chars.between(from, to) + ENTRY_CHARS * entries;
+    const isFailing = entries > 0 && (this.#isGone || (this.#failed?.index ?? 0) > from);
+    return { snapshot, index: from, since, entries, isFailing, hasOutgrownTrials };
   }
 
   /** A snapshot was made as a trial or for a backup. `failure` is null if it was good. */
@@ -339,6 +343,7 @@ export class Snapshots {
   #saved({ lastIndex, lastTerm }: Snapshot, bytes: number): void {
     const text = `stored a snapshot up to entry ${lastIndex}`;
     this.#host.log("info", "snapshot", text, { action: "stored", lastIndex, lastTerm, bytes });
+    if (bytes > 0) this.#host.room?.measured(bytes, this.held(lastIndex));
     const isForPeer = this.#pending?.isForPeer ?? false;
     this.#pending = { index: lastIndex, isForPeer, isStored: true, imageBytes: bytes };
     this.#failed = null;

@@ -26,6 +26,8 @@ describe.each(["full", "portable"])("the %s server", (kind) => {
   it.each([
     [128, "documents"],
     [128, "rows"],
+    [128, "blanks"],
+    [512, "blanks"],
     [512, "documents"],
     [512, "rows"],
   ])("in %i MiB survives ten times the %s that it can hold", async (heap, load) => {

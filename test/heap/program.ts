@@ -8,17 +8,21 @@ import { startServer } from "../../shell/index.ts";
 
 const [kind, directory = "", port, load = "", megabytes] = process.argv.slice(2);
 const document = (at: number) => `${at} €`.padEnd(100_000, "x");
+const BLANK_CHARS = 20_000;
 
 /** The rows of command number `at`. */
 const LOADS: Record<string, (at: number) => [string, unknown][]> = {
   documents: (at) => [[`document ${at}`, document(at)]],
   rows: (at) =>
     Array.from({ length: 500 }, (_, row) => [`o${at}-${row}`, { item: `tea ${row}`, cents: at }]),
+  // The command is short, and `apply` makes a text of that many characters.
+  blanks: (at) => [[`blank ${at}`, BLANK_CHARS]],
   overwrites: (at) => [[`document ${at % 3}`, document(at)]],
 };
 
 function apply(rows: Map<string, unknown>, command: string) {
-  for (const [name, value] of JSON.parse(command)) rows.set(name, value);
+  for (const [name, value] of JSON.parse(command))
+    rows.set(name, value === BLANK_CHARS ? Buffer.alloc(value, name).toString() : value);
   return { state: rows, response: null };
 }
 
@@ -47,7 +51,7 @@ async function client() {
   while (offered < Number(megabytes) * 1e6) {
     const rows = LOADS[load]!(sent++);
     const command = JSON.stringify(rows);
-    offered += command.length;
+    offered += load === "blanks" ? BLANK_CHARS : command.length;
     await server.propose(command).then(
       () => (acknowledged += rows.length),
       (error) => refusals.add(error.message.replace(/[\d.]+ MB/g, "N")),
