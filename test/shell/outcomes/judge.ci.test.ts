@@ -38,21 +38,30 @@ const schema = {
 } as const;
 const told = (answer: Promise<unknown>) => answer.catch((error) => error._tag);
 
-it("a leader shows nothing past a throw until the failure is committed", async () => {
+// A leader tries the commands after a throw only until its slice of time ends. Then it records its
+// verdict, and waits for the commit. So the test sets the clock, and leaves that not to the machine.
+it.each([
+  { throwMs: 0, tried: ["1", "bad", "2"] },
+  { throwMs: 30, tried: ["1", "bad"] },
+])("a leader shows nothing past a throw of $throwMs ms until it is committed", async (given) => {
   const seen: string[] = [];
   const cutOff = counter((command) => {
-    if (seen.push(command) === 2) network.isolate("n1");
+    if (seen.push(command) !== 2) return;
+    network.isolate("n1");
+    clock.mockReturnValue(performance.now() + given.throwMs);
   });
   const { all, network } = await cluster([cutOff, counter(), counter()]);
+  using clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
   const answers: unknown[] = [];
   for (const command of ["1", "bad", "2"])
     void told(all.n1.propose(command)).then((it) => answers.push(it));
-  await until(() => seen.length === 3);
+  await until(() => seen.length >= given.tried.length);
+  clock.mockRestore();
   const snapshot = all.n1.takeSnapshot();
   const steps = all.n1.counters()["kernel_steps"]!;
   await until(() => all.n1.counters()["kernel_steps"]! > steps + 3);
   expect([seen, answers, all.n1.stale(), all.n1.status().snapshotIndex]).toEqual([
-    ["1", "bad", "2"],
+    given.tried,
     [1],
     1,
     0,
