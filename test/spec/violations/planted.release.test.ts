@@ -8,8 +8,10 @@ import { ROOT } from "../../tools/all-pages.ts";
 import { suiteFolder } from "../../tools/folders.ts";
 import { VIOLATIONS } from "./all.ts";
 
-/** A test that only hangs has not found the violation. */
-const LIMIT_MS = 600_000;
+/** A test that only hangs has not found the violation. It fails after this time. */
+const TEST_MS = 60_000;
+/** Vitest cannot end a test that never yields. */
+const FILE_MS = 600_000;
 
 const tree = suiteFolder();
 beforeAll(() => {
@@ -26,10 +28,11 @@ async function failuresOf(test: string, name = ""): Promise<string[]> {
   const report = join(tree, "report.json");
   rmSync(report, { force: true });
   const vitest = ["node_modules/vitest/vitest.mjs", "run", `test/${test}`, "-t", name, "--bail=1"];
-  const words = [...vitest, "--reporter=json", `--outputFile=${report}`];
+  const limits = [`--testTimeout=${TEST_MS}`, `--hookTimeout=${TEST_MS}`];
+  const words = [...vitest, ...limits, "--reporter=json", `--outputFile=${report}`];
   // The edits are chosen for the inputs of CI.
   const env = { PATH: process.env["PATH"], QUORATE_SEED: "1", QUORATE_BUILT: "1" };
-  const options = { cwd: tree, env, timeout: LIMIT_MS };
+  const options = { cwd: tree, env, timeout: FILE_MS };
   await new Promise((ended) => execFile(process.execPath, words, options, ended));
   const { testResults }: Report = JSON.parse(readFileSync(report, "utf8"));
   return testResults.flatMap((it) => it.assertionResults).flatMap((it) => it.failureMessages);
