@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
+import type { LogEvent } from "../nemesis/events.ts";
 import { MAIN } from "../tools/server-command.ts";
 
 /** The command `quorate serve`. `program` is what Node.js is given. */
@@ -23,6 +24,8 @@ export class ServerProcess {
   readonly child: ChildProcess;
   /** The lines that it has printed. */
   readonly said: string[] = [];
+  /** Those of them that are JSON, as with `--log-format json`. */
+  readonly events: LogEvent[] = [];
   /** Completes when it serves, or has ended before. */
   readonly begun: Promise<"serves" | ExitStatus>;
   readonly ended: Promise<ExitStatus>;
@@ -36,11 +39,17 @@ export class ServerProcess {
     });
     for (const stream of [this.child.stdout, this.child.stderr]) {
       if (stream === null) continue;
-      createInterface({ input: stream }).on("line", (line) => this.said.push(line));
+      createInterface({ input: stream }).on("line", (line) => this.#hears(line));
     }
     this.ended = once(this.child, "close").then(([code, signal]) => ({ code, signal }));
     const serves = once(this.child, "message").then(() => "serves" as const);
     this.begun = Promise.race([serves, this.ended]);
+  }
+
+  #hears(line: string): void {
+    this.said.push(line);
+    // A kill may cut the last line.
+    if (line.startsWith('{"') && line.endsWith("}")) this.events.push(JSON.parse(line));
   }
 
   get isRunning(): boolean {

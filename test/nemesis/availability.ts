@@ -79,7 +79,7 @@ export class Availability {
     const causes = this.#causes;
     const sight = async (server: Server): Promise<Sighting> => {
       const status = await Promise.race([this.#cluster.status(server), wait(THRESHOLD_MS, null)]);
-      return { id: server.id, status, said: server.process?.said ?? [] };
+      return { id: server.id, status, events: server.process?.events ?? [] };
     };
     this.#isLooking = true;
     causes.add(causeOf(await Promise.all(servers.map(sight))));

@@ -5,10 +5,12 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { makePromiseClient, type PromiseClient } from "../../service/client/index.ts";
+import { type ErrorCode, tagOfMessage } from "../../shell/participation/codes.ts";
 import { Load, request } from "../e2e/load.ts";
 import { CLUSTER } from "../e2e/partitions/network.ts";
 import { TOKEN, tokenFlags } from "../e2e/partitions/servers.ts";
 import { type ExitStatus, ServerProcess, serve } from "../e2e/server-process.ts";
+import { isAlarm, type LogEvent, peersOf } from "./events.ts";
 import { BOOTSTRAP_MEMBERS, Fleet, type Status } from "./fleet.ts";
 import type { Programs } from "./programs.ts";
 import { RELEASE, versionOfRelease } from "./releases/machine.ts";
@@ -21,15 +23,21 @@ export interface OperatorError {
   readonly joins?: boolean;
 }
 
+/** A server has ended by itself, or does not participate. */
+export interface Refusal {
+  readonly kind: "refused";
+  readonly why: string;
+  readonly code: ErrorCode | undefined;
+}
+
 /** The outcome of starting a server on data that may be corrupt. */
-export type StartOutcome =
-  | { readonly kind: "well" }
-  /** It ended by itself, or does not participate. */
-  | { readonly kind: "refused"; readonly why: string };
+export type StartOutcome = { readonly kind: "well" } | Refusal;
 
 export class Cluster extends Fleet {
   /** The servers whose stored machine was harmed, so that an alarm about them is right. */
   readonly damagedMachines = new Set<string>();
+  /** The servers that have a file which was harmed. */
+  readonly damagedDirectories = new Set<string>();
   readonly client: PromiseClient;
   readonly load: Load;
   readonly #tokens: readonly string[];
@@ -138,7 +146,7 @@ export class Cluster extends Fleet {
     this.#noteVersions();
     const flags = [
       ...this.#placeFlags(server, dataDir),
-      ...[...this.#tokens, ...(joins ? ["--join"] : [])],
+      ...["--log-format", "json", ...this.#tokens, ...(joins ? ["--join"] : [])],
       ...(await this.network.flags(id, this.directory, name)),
       ...(isJournaled ? ["--journal", journal] : []),
     ];
@@ -173,20 +181,25 @@ export class Cluster extends Fleet {
     this.#assertNoFalseAlarm();
     const stopped = this.servers.find((it) => it.hasOwnData && it.disk.isSound && it.complaint);
     if (stopped === undefined) return;
-    throw new Violation(`${stopped.id} stops, although release 0 should do: ${stopped.complaint}`);
+    const why = stopped.complaint?.message;
+    throw new Violation(`${stopped.id} stops, although release 0 should do: ${why}`);
   }
 
   #assertNoFalseAlarm(): void {
-    for (const { id, hasOwnData, process } of this.servers) {
+    for (const { id, hasOwnData, disk, process } of this.servers) {
       if (!hasOwnData || this.damagedMachines.has(id)) continue;
-      const alarms = process?.said.filter((it) =>
-        /differs from that of|database is damaged/.test(it),
-      );
-      const alarm = alarms?.find(
-        (it) => !it.split(/[\s,:]+/).some((word) => this.damagedMachines.has(word)),
-      );
-      if (alarm !== undefined) throw new Violation(`${id} raises a false alarm: ${alarm}`);
+      const alarm = process?.events.find((it) => isAlarm(it) && !this.#isExcused(it, disk.isSound));
+      if (alarm !== undefined) throw new Violation(`${id} raises a false alarm: ${alarm.message}`);
     }
+  }
+
+  /** Whether an alarm may be about harm that the nemesis has done. */
+  #isExcused(alarm: LogEvent, isDiskSound: boolean): boolean {
+    const peers = peersOf(alarm);
+    if (peers.some((id) => this.damagedMachines.has(id))) return true;
+    // A server that only knows that it differs from its leader names nobody.
+    if (alarm.code === "states-differ") return peers.length === 0 && this.damagedMachines.size > 0;
+    return !isDiskSound || [alarm.server, ...peers].some((id) => this.damagedDirectories.has(id));
   }
 
   /** A server stores a snapshot, and deletes what its log has before that. */
@@ -239,7 +252,7 @@ export class Cluster extends Fleet {
       const status = await this.status(server);
       if (status?.trouble !== undefined) {
         server.hasOwnData = false;
-        return { kind: "refused", why: status.trouble };
+        return { kind: "refused", why: status.trouble, code: tagOfMessage(status.trouble) };
       }
       return (status?.appliedIndex ?? -1) >= commitIndex ? { kind: "well" } : null;
     });
@@ -278,6 +291,7 @@ export class Cluster extends Fleet {
   /** Makes `server` a voter again, on an empty directory. It is restarted to get a journal. */
   async bringBack(server: Server): Promise<void> {
     await server.kill();
+    this.damagedDirectories.delete(server.id);
     await this.start(server);
     let isBack = false;
     const replace = async () => {
@@ -323,8 +337,8 @@ export type LoadSettings = Pick<ConstructorParameters<typeof Load>[2] & object, 
 
 /** A server that ends by itself says why, with the exit code of a failure. */
 function refused(server: Server, { code, signal }: ExitStatus): StartOutcome {
-  const why = server.process?.said.at(-1) ?? "";
-  if (code === 4 && why !== "") return { kind: "refused", why };
+  const failure = server.process?.events.findLast(({ event }) => event === "failed");
+  if (code === 4 && failure) return { kind: "refused", why: failure.message, code: failure.code };
   throw new Violation(
     `${server.id} ended with ${code ?? signal}: ${server.process?.said.join("\n")}`,
   );

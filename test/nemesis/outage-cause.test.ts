@@ -1,8 +1,12 @@
 /** The nemesis tells the causes of outages apart. */
 import { expect, it } from "vitest";
+import type { LogEvent } from "./events.ts";
 import { causeOf } from "./outage-cause.ts";
 
-const CONNECTED = ["a reaches b at x:1", "b reaches a at y:1"];
+const link = (event: string, server: string, peer: string): LogEvent => {
+  return { level: "info", event, server, peer, message: "" };
+};
+const CONNECTED = [link("peer-found", "a", "b"), link("peer-found", "b", "a")];
 const idle = {
   role: "follower",
   term: 1,
@@ -11,8 +15,8 @@ const idle = {
   lastIndex: 5,
   leader: null,
 };
-const seen = (id: string, own: object | null, said = CONNECTED) => {
-  return { id, said, status: own && { id, ...idle, ...own } };
+const seen = (id: string, own: object | null, events = CONNECTED) => {
+  return { id, events, status: own && { id, ...idle, ...own } };
 };
 
 it.each([
@@ -29,8 +33,8 @@ it.each([
   expect(causeOf([seen("a", own), seen("b", {})])).toContain(cause);
 });
 
-it("a connection counts from its last line", () => {
-  const lost = [...CONNECTED, "a lost the connection to b"];
+it("a connection counts from its last event", () => {
+  const lost = [...CONNECTED, link("peer-lost", "a", "b")];
   expect(causeOf([seen("a", {}, lost), seen("b", {})])).toContain("a connection");
   expect(causeOf([seen("a", {}, [...lost, ...CONNECTED]), seen("b", {})])).toContain("nobody");
 });

@@ -1,4 +1,5 @@
 /** Why a healthy majority does not serve at one moment, by what its servers say. */
+import { type LogEvent, reaches } from "./events.ts";
 import type { Status } from "./fleet.ts";
 
 export interface Sighting {
@@ -6,12 +7,7 @@ export interface Sighting {
   /** Null if it gave none in time. */
   readonly status: Status | null;
   /** Its log since its start. */
-  readonly said: readonly string[];
-}
-
-function reaches({ said }: Sighting, peer: string): boolean {
-  const found = said.findLastIndex((line) => line.includes(` reaches ${peer} at `));
-  return found > said.findLastIndex((line) => line.endsWith(`lost the connection to ${peer}`));
+  readonly events: readonly LogEvent[];
 }
 
 /** The first thing that a write needs and lacks. `servers` are the healthy ones. */
@@ -20,7 +16,7 @@ export function causeOf(servers: readonly Sighting[]): string {
   const [leader] = statuses.filter(({ role }) => role === "leader").sort((a, b) => b.term - a.term);
   if (!leader && statuses.length < servers.length) return "a server is too busy to give its status";
   const pairs = servers.flatMap((from) => servers.map((to) => ({ from, to })));
-  if (pairs.some(({ from, to }) => from !== to && !reaches(from, to.id))) {
+  if (pairs.some(({ from, to }) => from !== to && !reaches(from.events, to.id))) {
     return "a connection is still to be made";
   }
   if (statuses.some(({ trouble }) => trouble)) return "a server takes no part";

@@ -2,19 +2,7 @@
 import { addressesOf } from "../e2e/partitions/namespaces.ts";
 import type { ExitStatus, ServerProcess } from "../e2e/server-process.ts";
 import type { Disk } from "./disk.ts";
-
-/**
- * The lines by which a server says that it cannot follow the log, or the snapshot of a leader.
- * Every stop under the rule of outcomes says "has diverged", and then its reason.
- */
-const COMPLAINT = /has diverged|or a later one/;
-/** A leader repeats the complaint of the follower that has refused its snapshot. */
-const QUOTATION = /will try again after a failure/;
-
-/** Whether the server that wrote `line` says that it cannot follow the log itself. */
-export function isComplaint(line: string): boolean {
-  return COMPLAINT.test(line) && !QUOTATION.test(line);
-}
+import { isComplaint, type LogEvent } from "./events.ts";
 
 /** A server, whether it runs or not. */
 export class Server {
@@ -55,9 +43,9 @@ export class Server {
     return begun;
   }
 
-  /** Why its code cannot follow the log, in its own words. The operator judges whether that is so. */
-  get complaint(): string | undefined {
-    return this.process?.said.find(isComplaint);
+  /** Why its code cannot follow the log. The operator judges whether that is so. */
+  get complaint(): LogEvent | undefined {
+    return this.process?.events.find(isComplaint);
   }
 
   /** It runs, on a sound disk and its own data, with code that can follow the log. */

@@ -163,8 +163,8 @@ export class EmbeddedCluster extends Fleet {
 
   protected assertNoneHasDiverged(): void {
     for (const { id, process: own, complaint } of this.servers) {
-      const alarm = complaint ?? own?.said.find((it) => it.includes("differs from that of"));
-      if (alarm !== undefined) throw new Violation(`${id}: ${alarm}`);
+      const alarm = complaint ?? own?.events.find(({ code }) => code === "states-differ");
+      if (alarm !== undefined) throw new Violation(`${id}: ${alarm.message}`);
     }
   }
 

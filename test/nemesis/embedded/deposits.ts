@@ -1,7 +1,12 @@
 /** What the clients of embedded servers were told, and whether a list of deposits fits it. */
 import { Violation } from "../violation.ts";
 
-export type Reply = { readonly value?: unknown; readonly error?: string };
+export interface Reply {
+  readonly value?: unknown;
+  readonly error?: string;
+  /** That of a `Refused`. */
+  readonly reason?: string;
+}
 
 /** The errors that promise that a command has no effect, now or later. */
 const DEFINITE = /^(?:NotLeader|Refused|Stopped|MachineFailed)\b/;

@@ -29,9 +29,9 @@ async function change(
     await cluster.start(victim);
   };
   const succeeded = cluster.until(what, async () => {
-    const { error } = await cluster.call(random.oneOf(callers), name, ...given);
+    const { error, reason } = await cluster.call(random.oneOf(callers), name, ...given);
     if (error === undefined) return true;
-    if (error.includes("malformed")) throw new Violation(`${what} was told ${error}`);
+    if (reason === "malformed") throw new Violation(`${what} was told ${error}`);
     cluster.refusals.push(`${what}: ${error}`);
     return null;
   });

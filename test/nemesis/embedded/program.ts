@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type * as Shell from "../../../shell/index.ts";
+import { eventLogger } from "../events.ts";
 
 export interface Settings {
   /** The file of `quorate/shell` in the release that it runs. */
@@ -54,7 +55,7 @@ const common = {
   tls: { ca: files("ca"), cert: files("cert"), key: files("key") },
   snapshots: { every: 300, trailing: 30, expansion: 0 },
   forwardProposals: true,
-  logger: console,
+  logger: eventLogger((event) => console.log(JSON.stringify(event))),
 };
 const server = isStored
   ? await shell.startServer({ ...common, machine: onDisk() })
@@ -87,12 +88,12 @@ process.on("message", async ([serial, name, given]: [number, string, never[]]) =
   try {
     process.send!({ serial, value: await calls[name]!(...given) });
   } catch (error) {
-    process.send!({ serial, error: String(error) });
+    process.send!({ serial, error: String(error), reason: Object(error).reason });
   }
 });
 process.once("SIGTERM", () => server.stop());
 process.once("disconnect", () => process.exit(1));
 process.send!("serves");
-const { message } = await server.failed;
-console.log(message);
-process.exit(message === "the server was shut down" ? 0 : 4);
+// Only a failure has a code.
+const { code } = await server.failed;
+process.exit(code === undefined ? 0 : 4);

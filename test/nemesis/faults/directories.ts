@@ -10,9 +10,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join } from "node:path";
+import { WAYS_OUT } from "../../../shell/participation/codes.ts";
 import { listSegments, segmentPath } from "../../../shell/storage/segment-format.ts";
 import { recordStarts } from "../../../simulator/servers/volume.ts";
-import type { Cluster } from "../cluster.ts";
+import type { Cluster, Refusal } from "../cluster.ts";
 import type { Fault, Injected, Prng } from "../fault.ts";
 import type { Server } from "../server.ts";
 import { Violation } from "../violation.ts";
@@ -78,9 +79,9 @@ async function swap(one: Server, other: Server): Promise<void> {
 }
 
 /** Starts a server on data that it must not take, and waits until it says so. */
-async function isRefused(cluster: Cluster, server: Server, data: string): Promise<string> {
+async function isRefused(cluster: Cluster, server: Server, data: string): Promise<Refusal> {
   const outcome = await cluster.startOutcome(server, false);
-  if (outcome.kind === "refused") return outcome.why;
+  if (outcome.kind === "refused") return outcome;
   throw new Violation(`${server.id} takes part with ${data}`);
 }
 
@@ -95,7 +96,7 @@ async function rollBack(cluster: Cluster, server: Server, old: string): Promise<
     move(from, data);
   };
   put(old);
-  const why = await isRefused(cluster, server, "an old copy of its data");
+  const { why } = await isRefused(cluster, server, "an old copy of its data");
   const heal = async (): Promise<void> => {
     await server.kill();
     put(latest);
@@ -121,6 +122,7 @@ export const directoryFaults: readonly Fault[] = [
       const done = damage(server.disk.data, random);
       // SQLite has no checksums, so such damage may show only later.
       const isMachine = done.startsWith("machine/");
+      cluster.damagedDirectories.add(server.id);
       if (isMachine) cluster.damagedMachines.add(server.id);
       sync(server.disk.data);
       const outcome = await cluster.startOutcome(server, true);
@@ -146,8 +148,9 @@ export const directoryFaults: readonly Fault[] = [
       await server.process?.end("SIGTERM");
       const done = cutLog(server.disk.data, random);
       sync(server.disk.data);
-      const why = await isRefused(cluster, server, `a log whose ${done}`);
-      if (!why.includes("start it on an empty directory"))
+      const { why, code } = await isRefused(cluster, server, `a log whose ${done}`);
+      // The operator will replace it, so that must be a way out of its code.
+      if (code === undefined || !WAYS_OUT[code].some((it) => it === "replace"))
         throw new Violation(`${server.id} names no way out: ${why}`);
       server.hasOwnData = false;
       const heal = async (): Promise<void> => {
@@ -183,7 +186,7 @@ export const directoryFaults: readonly Fault[] = [
       const server = await random.server(cluster);
       await server.kill();
       rmSync(server.disk.data, { recursive: true });
-      const why = await isRefused(cluster, server, "an empty directory under its old name");
+      const { why } = await isRefused(cluster, server, "an empty directory under its old name");
       const keepsName = random.below(3) > 0;
       return {
         what: `${server.id}, ${keepsName ? "which returns" : "for good"}: ${why}`,
@@ -231,7 +234,7 @@ export const directoryFaults: readonly Fault[] = [
       rmSync(server.disk.data, { recursive: true });
       copy(other.disk.data, server.disk.data);
       await cluster.start(other);
-      const why = await isRefused(cluster, server, `the data of ${other.id}`);
+      const { why } = await isRefused(cluster, server, `the data of ${other.id}`);
       const heal = async (): Promise<void> => {
         await server.kill();
         rmSync(server.disk.data, { recursive: true });

@@ -38,7 +38,7 @@ export const diskFaults: readonly Fault<Fleet>[] = [
         server.disk.drain();
         await cluster.start(server);
       };
-      return { what: `${server.id}: ${server.process?.said.at(-1)}`, heal };
+      return { what: `${server.id}: ${server.process?.events.at(-1)?.message}`, heal };
     },
   },
   {
@@ -52,7 +52,7 @@ export const diskFaults: readonly Fault<Fleet>[] = [
         server.disk.repair();
         await cluster.start(server);
       };
-      return { what: `${server.id}: ${server.process?.said.at(-1)}`, heal };
+      return { what: `${server.id}: ${server.process?.events.at(-1)?.message}`, heal };
     },
   },
   {

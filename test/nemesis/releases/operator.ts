@@ -1,13 +1,13 @@
 /** An operator who deploys releases, and does what the message of a stopped replica says. */
 import type { Cluster } from "../cluster.ts";
+import { adviceOf, hasLed, type LogEvent } from "../events.ts";
 import type { Server } from "../server.ts";
 import { Violation } from "../violation.ts";
 import { versionOfRelease } from "./machine.ts";
 import { Payments } from "./payments.ts";
 
-const THROW =
-  /(payment\.\d+\.\d+) is too new.*the code that (?:the leader|(\w+)) ran in term (\d+)/;
-const OVERRULED = "a later leader has recorded its failure";
+/** What the machine of `machine.ts` throws. */
+const THROW = /(payment\.\d+\.\d+) is too new/;
 
 export class Operator {
   readonly #cluster: Cluster;
@@ -68,26 +68,26 @@ export class Operator {
   }
 
   /** The release that `complaint` asks for. @throws Violation if the server's own would do. */
-  #releaseFor({ id, release }: Server, complaint: string): number {
-    const [, version] = /version (\d+) or a later one/.exec(complaint) ?? [];
-    if (Number(version) > this.#cluster.commonVersion) {
-      throw new Violation(`a version is in force that not all members had: ${complaint}`);
+  #releaseFor({ id, release }: Server, complaint: LogEvent): number {
+    const { code, message } = complaint;
+    const advice = adviceOf(complaint);
+    const { version = 0 } = advice;
+    if (version > this.#cluster.commonVersion) {
+      throw new Violation(`a version is in force that not all members had: ${message}`);
     }
-    if (Number(version) > versionOfRelease(release)) {
+    if (version > versionOfRelease(release)) {
       this.counts.stoppedAtVersion++;
-      return 2 * Number(version);
+      return 2 * version;
     }
-    if (complaint.includes(OVERRULED)) {
+    if (code === "revoked-success") {
       // `Payments.check` sees whether a client relies on that command.
       this.counts.overruled++;
       return release;
     }
-    const [, key = "", leader = "", term] = THROW.exec(complaint) ?? [];
-    const asked = this.#cluster.runs.findLast(({ process }) =>
-      process.said.some((line) => line.endsWith(`${leader} leads term ${term}`)),
-    );
-    if (asked === undefined || asked.release <= release) {
-      throw new Violation(`${id} stops, although release ${release} should do: ${complaint}`);
+    const [, key] = THROW.exec(message) ?? [];
+    const asked = this.#cluster.runs.findLast(({ process }) => hasLed(process.events, advice));
+    if (key === undefined || asked === undefined || asked.release <= release) {
+      throw new Violation(`${id} stops, although release ${release} should do: ${message}`);
     }
     this.payments.cite(key);
     this.counts.stoppedAtCommand++;
