@@ -110,12 +110,22 @@ function expectNoViolation({ findings }: Cluster): void {
   if (findings.length > 0) throw new Error(findings[0]?.what);
 }
 
+/** Asks the leader, once in each round, until a request that began after this call has succeeded. */
+function serves(cluster: Cluster, what: "write" | "read"): boolean {
+  const before = cluster.history.length;
+  return cluster.stabilize(() => {
+    if (cluster.history.slice(before).some(({ response }) => response !== null)) return true;
+    const leader = cluster.leader();
+    if (leader !== undefined) cluster.ask(leader, what);
+    return false;
+  });
+}
+
 function propertyOf(
   options: Omit<ClusterOptions, "seed">,
   see: (c: Cluster) => void,
   mix = EVERYTHING,
 ) {
-  let [runs, incomplete] = [0, 0];
   return fc.property(fc.nat(), moves, (seed, drawn) => {
     const cluster = attack({ ...options, seed }, drawn, mix);
     expectNoViolation(cluster);
@@ -129,13 +139,10 @@ function propertyOf(
       return cluster.agreement.steps.length > before;
     };
     expect(cluster.stabilize(last)).toBe(true);
+    // Without these a short history may be too poor to show a violation, and be `incomplete`.
+    for (const what of ["read", "write", "read"] as const) expect(serves(cluster, what)).toBe(true);
     expectNoViolation(cluster);
-    // A short history may be too poor to show a violation, and then it is `incomplete`.
-    const { verdict } = cluster;
-    expect(["linearizable", "incomplete"]).toContain(verdict);
-    runs++;
-    if (verdict === "incomplete") incomplete++;
-    expect(incomplete).toBeLessThan(20 + runs / 2);
+    expect(cluster.verdict).toBe("linearizable");
   });
 }
 
@@ -175,7 +182,7 @@ describe("drivers under schedules", () => {
     const timing = { leaseDuration: 5000 };
     const property = propertyOf({ servers: 3, kernel, timing }, () => {}, CUT_OFF);
     const found = await runDetailsOf(property, { numRuns: 300, seed: 7, endOnFailure: true });
-    expect(String(found.errorInstance)).toContain("to include 'violated'");
+    expect(String(found.errorInstance)).toContain("expected 'violated'");
   });
 
   it("a host that does not wait for its writes is detected", async () => {
