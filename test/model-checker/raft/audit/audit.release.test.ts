@@ -366,6 +366,8 @@ describe("a journal that was tampered with", () => {
     const workload = await lived(elect("n1"));
     const name = "n1-000001-0001.jsonl";
     const deep = `${"[".repeat(50_000)}${"]".repeat(50_000)}`;
+    // Node's `JSON.stringify` recurses only off its fast path, which an index as a key leaves.
+    const deepByIndex = `${'{"0":'.repeat(50_000)}0${"}".repeat(50_000)}`;
     const persisted = '"kind":"persisted","currentTerm":9,"lastIndex":0,"lastTerm":0';
     const event = (text: string) => (line: string) =>
       line.replace(/\{"event":\{.*?\},"digest"/, `{"event":${text},"digest"`);
@@ -392,6 +394,7 @@ describe("a journal that was tampered with", () => {
       ["event.voters is no list of names", 2, event('{"kind":"propose-configuration"}')],
       ["event.message is no message: not a record", 2, event('{"kind":"message","message":null}')],
       ["no such write was asked for", 2, event(`{${persisted},"more":${deep}}`)],
+      ["no room for this", 2, event(`{${persisted},"more":${deepByIndex}}`)],
       ["seal is no record", -1, (line) => line.replace(/\{"seal":\{.*?\}/, '{"seal":null')],
     ])("%s", async (what, line, edit) => {
       const at = line < 0 ? (workload.get(name) ?? "").split("\n").length - 2 : line - 1;
