@@ -168,7 +168,7 @@ export const directoryFaults: readonly Fault[] = [
       const server = await random.server(cluster);
       const other = random.oneOf(cluster.servers.filter((it) => it !== server));
       await swap(server, other);
-      const whys = [
+      const refusals = [
         await isRefused(cluster, server, `the data of ${other.id}`),
         await isRefused(cluster, other, `the data of ${server.id}`),
       ];
@@ -176,7 +176,7 @@ export const directoryFaults: readonly Fault[] = [
         await swap(server, other);
         await cluster.startAll();
       };
-      return { what: whys.join("; "), heal };
+      return { what: refusals.map(({ why }) => why).join("; "), heal };
     },
   },
   {
