@@ -1,6 +1,7 @@
 /** Plants each violation of a duty in a copy of the sources. Its test, which CI runs, must fail. */
 import { execFile } from "node:child_process";
 import { cpSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { availableParallelism, loadavg } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, it, onTestFinished } from "vitest";
 import { copySources, plant } from "../../../bench/planted-edit.ts";
@@ -8,10 +9,12 @@ import { ROOT } from "../../tools/all-pages.ts";
 import { suiteFolder } from "../../tools/folders.ts";
 import { VIOLATIONS } from "./all.ts";
 
-/** A test that only hangs has not found the violation. It fails after this time. */
-const TEST_MS = 60_000;
-/** Vitest cannot end a test that never yields. */
-const FILE_MS = 600_000;
+/**
+ * A test that only hangs has not found the violation, and fails after a minute. The slowest test
+ * needs a third of that, so on a machine with more work than cores the minute is stretched.
+ */
+const limitMs = (): number =>
+  Math.round(60_000 * Math.max(1, loadavg()[0]! / availableParallelism()));
 
 const tree = suiteFolder();
 beforeAll(() => {
@@ -28,11 +31,13 @@ async function failuresOf(test: string, name = ""): Promise<string[]> {
   const report = join(tree, "report.json");
   rmSync(report, { force: true });
   const vitest = ["node_modules/vitest/vitest.mjs", "run", `test/${test}`, "-t", name, "--bail=1"];
-  const limits = [`--testTimeout=${TEST_MS}`, `--hookTimeout=${TEST_MS}`];
+  const ms = limitMs();
+  const limits = [`--testTimeout=${ms}`, `--hookTimeout=${ms}`];
   const words = [...vitest, ...limits, "--reporter=json", `--outputFile=${report}`];
   // The edits are chosen for the inputs of CI.
   const env = { PATH: process.env["PATH"], QUORATE_SEED: "1", QUORATE_BUILT: "1" };
-  const options = { cwd: tree, env, timeout: FILE_MS };
+  // Vitest cannot end a test that never yields.
+  const options = { cwd: tree, env, timeout: 10 * ms };
   await new Promise((ended) => execFile(process.execPath, words, options, ended));
   const { testResults }: Report = JSON.parse(readFileSync(report, "utf8"));
   return testResults.flatMap((it) => it.assertionResults).flatMap((it) => it.failureMessages);
