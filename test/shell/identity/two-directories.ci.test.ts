@@ -91,6 +91,8 @@ async function start(process: string, root: string, net: Awaited<ReturnType<type
       initial: [] as string[],
       apply: (all: string[], it: string) => ({ state: [...all, it], response: null }),
     },
+    // A promotion also waits for a comparison of states, which would hide the wait for the id.
+    digest: false,
     // n1 leads first, and n2 after it. A disk that is held back does not count as hanging.
     timing: { electionTimeout: { n1: 500, n2: 3000 }[id] ?? 600_000, heartbeatInterval: 50 },
     kernel: { checkQuorum: false, preVote: false },
