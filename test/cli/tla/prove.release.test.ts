@@ -25,7 +25,7 @@ function counting(name: string, units: string): string {
 
 /** The report of a proof, without the version of the solver. */
 async function proofReport(...args: readonly string[]): Promise<string> {
-  return (await reportOf(["tla", "prove", ...args])).replace(/Z3 [\d.]+/, "Z3");
+  return (await reportOf(["tla", "prove", ...args])).replace(/Z3 [^,]*\d\.\d+/, "Z3");
 }
 
 describe("quorate tla prove, where the invariant always holds", () => {
