@@ -2,10 +2,10 @@
 import { expect, it } from "vitest";
 import { quorate, quorateProcess } from "./run.ts";
 
-// Long enough for one block of runs in each process.
+// The first block of runs is made however short the time is. A busy machine makes no other.
 const SHORT = ["--minutes", "0.0001"];
-/** With this seed the clusters have five servers. */
-const SEED = ["--seed", "1"];
+/** The first block of this seed has clusters of five servers, and partitions. */
+const SEED = ["--seed", "8"];
 
 it("a simulation of the real kernel finds nothing, and counts the faults", async () => {
   const { code, stdout, stderr } = await quorateProcess(["simulate", ...SHORT, ...SEED, "--json"]);
