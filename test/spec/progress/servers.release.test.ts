@@ -3,10 +3,13 @@ import { expect, it } from "vitest";
 import { runOfFullServers, runOfPortableServers } from "./real-runs.ts";
 import { expectOnTime } from "./servers.ts";
 
+const seeds = (runs: number): number[] => Array.from({ length: runs }, (_, run) => 10 + run);
+/** About one portable run in a hundred has a voter in a later term. These two have. */
+const WITH_LATER_TERM = [174, 215];
+
 it.each([
-  ["full", runOfFullServers, 20],
-  ["portable", runOfPortableServers, 30],
-])("the %s server is on time", async (_, runOf, runs) => {
-  const seeds = Array.from({ length: runs }, (_, run) => 10 + run);
-  expect(await expectOnTime(runOf, seeds)).toEqual(["blockerJoinsIn"]);
+  ["full", runOfFullServers, seeds(20)],
+  ["portable", runOfPortableServers, [...seeds(30), ...WITH_LATER_TERM]],
+])("the %s server is on time", async (_, runOf, all) => {
+  expect(await expectOnTime(runOf, all)).toEqual(["blockerJoinsIn"]);
 });
