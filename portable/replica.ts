@@ -14,6 +14,7 @@ import type { Sealer } from "../state-machine/seals/sealer.ts";
 import { Seals } from "../state-machine/seals/seals.ts";
 import { SnapshotCheck } from "../state-machine/snapshot-check.ts";
 import { inForm, storableForm } from "../state-machine/snapshot-form.ts";
+import { endOfCharacter } from "../state-machine/snapshot-parts.ts";
 import { type Readers, SnapshotTrials } from "../state-machine/snapshot-trials.ts";
 import type { StateMachine } from "../state-machine/state-machine.ts";
 import { versionOf } from "../state-machine/version.ts";
@@ -27,6 +28,16 @@ const MIN_LOG_CHARS = 1 << 20;
 const MAX_IMAGE_CHARS = 2 ** 29 - 2 ** 26;
 /** JSON may write a character as six. */
 const LONGEST_ESCAPE = 6;
+
+/** The length of `text` as JSON. It goes in parts, because the whole may be too long for a string. */
+function jsonChars(text: string): number {
+  let chars = 2;
+  for (let start = 0, end = 0; start < text.length; start = end) {
+    end = endOfCharacter(text, start + (1 << 20));
+    chars += JSON.stringify(text.slice(start, end)).length - 2;
+  }
+  return chars;
+}
 
 const REMEDIES: Remedies = {
   change: "give the change a new command",
@@ -214,7 +225,7 @@ export class Replica<S, R> {
     const image = this.#machine.snapshot(this.state);
     if (typeof image !== "string") throw new TypeError("`snapshot` must return a text");
     const mayBeTooLong = LONGEST_ESCAPE * image.length > MAX_IMAGE_CHARS;
-    if (mayBeTooLong && JSON.stringify(image).length > MAX_IMAGE_CHARS)
+    if (mayBeTooLong && jsonChars(image) > MAX_IMAGE_CHARS)
       throw new RangeError(`as a JSON string, it has more than ${MAX_IMAGE_CHARS} characters`);
     for (const _ of this.#trials?.check.parts(this.state, [image]) ?? []);
     return image;
