@@ -78,15 +78,14 @@ export class Sealing<S> {
 
   logAlarms(): void {
     const { log } = this.#host;
-    const { alarms = [], failure } = this.seals ?? {};
+    const { alarms = [], disputants: peers, failure } = this.seals ?? {};
     const failures = this.#failures;
     if (failure !== undefined && !failures.has(failure) && failures.size < MOST_FAILURES) {
       failures.add(failure);
       log("error", "digest", `cannot compare its state with other servers: ${failure}`);
     }
-    for (const alarm of alarms) {
-      if (!this.#logged.includes(alarm))
-        log("error", "state-differs", `raises an alarm: ${alarm}`, { code: "states-differ" });
+    for (const alarm of alarms.filter((it) => !this.#logged.includes(it))) {
+      log("error", "state-differs", `raises an alarm: ${alarm}`, { peers, code: "states-differ" });
     }
     if (alarms.length === 0 && this.#logged.length > 0)
       log("info", "state-differs", "sees no difference of states any more");

@@ -8,6 +8,7 @@ import {
   type LogIndex,
   type ServerId,
   type State,
+  termAt,
 } from "../../kernel/index.ts";
 import { reasonOf } from "../text-of.ts";
 import { type Finding, IS_OLD, peersAlarm, type Remedies } from "./advice.ts";
@@ -91,9 +92,13 @@ export class Seals<S> {
     return this.#soundness.refusal;
   }
 
+  /** The peers whose state differs from this sound one. */
+  get disputants(): readonly ServerId[] {
+    return this.#soundness.standing === "sound" ? (this.#rounds?.disputants ?? []) : [];
+  }
+
   get alarms(): readonly string[] {
-    const { alarms, standing } = this.#soundness;
-    const peers = standing === "sound" ? (this.#rounds?.disputants ?? []) : [];
+    const [{ alarms }, peers] = [this.#soundness, this.disputants];
     return peers.length === 0 ? alarms : [...alarms, peersAlarm(peers)];
   }
 
@@ -264,6 +269,10 @@ export class Seals<S> {
     this.#sealing.add(peer);
     if (answer) this.#rounds?.heard(peer, answer, this.#options.now());
     if (call?.term !== state.currentTerm) return;
+    // A call is about an entry of its own term. If another one is committed there, the leader has
+    // lost data, and its verdict would stop the server that still has it.
+    const { log, commitIndex } = state;
+    if (call.at <= commitIndex && termAt(log, commitIndex) < call.term) return;
     if (call.isOld) this.#soundness.followsOldLeader();
     this.#attendance.heard(call);
     this.#judge();
