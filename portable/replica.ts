@@ -29,7 +29,7 @@ const MAX_IMAGE_CHARS = 2 ** 29 - 2 ** 26;
 /** JSON may write a character as six. */
 const LONGEST_ESCAPE = 6;
 
-/** The length of `text` as JSON. It goes in parts, because the whole may be too long for a string. */
+/** The length of `text` as JSON. In parts, because the whole may be too long for a string. */
 function jsonChars(text: string): number {
   let chars = 2;
   for (let start = 0, end = 0; start < text.length; start = end) {

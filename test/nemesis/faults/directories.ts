@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join } from "node:path";
-import { WAYS_OUT } from "../../../shell/participation/codes.ts";
+import { WAYS_OUT } from "../../../shell/base/codes.ts";
 import { listSegments, segmentPath } from "../../../shell/storage/segment-format.ts";
 import { recordStarts } from "../../../simulator/servers/volume.ts";
 import type { Cluster, Refusal } from "../cluster.ts";
