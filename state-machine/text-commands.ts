@@ -57,7 +57,11 @@ function accepted(schema: Schema, text: string): string {
   const given = jsonIn(text);
   if (text.endsWith(MARK)) return text.slice(0, -MARK.length);
   const result = resultOf(schema, given);
-  if (result.issues?.every((issue) => isConverted(schema, issue, jsonIn(text)))) return text;
+  if (result.issues !== undefined) {
+    // The schema may have changed `given` in place.
+    const command = jsonIn(text);
+    if (result.issues.every((issue) => isConverted(schema, issue, command))) return text;
+  }
   const output = textOfResult(result);
   if (output === text) return text;
   if (conversionsOf(schema).length === 0 && isStable(schema, output)) return output;

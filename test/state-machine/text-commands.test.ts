@@ -1,7 +1,7 @@
 /** Which texts a schema lets into the log, and as what. */
 import { Schema } from "effect";
 import * as v from "valibot";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { z as z3 } from "zod/v3";
 import { type CommandSchema, causeOf, encoded } from "../../state-machine/command-schema.ts";
@@ -59,6 +59,17 @@ describe.each(HEALTHY)("the output of a schema with %s", (_, schema, input) => {
     const text = encoded(schema as never, input);
     expect(acceptor(schema)(text)).toBe(text);
   });
+});
+
+it("parses a text without a mark equally often, however many of its items are converted", () => {
+  const accept = acceptor(z.array(toNumber));
+  const parsesOf = (length: number): number => {
+    const text = JSON.stringify(Array.from({ length }, (_, at) => at));
+    using parse = vi.spyOn(JSON, "parse");
+    expect(accept(text)).toBe(text);
+    return parse.mock.calls.length;
+  };
+  expect(parsesOf(1000)).toBe(parsesOf(1));
 });
 
 it.each([
