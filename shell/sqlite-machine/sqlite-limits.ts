@@ -19,7 +19,7 @@ export class LimitsChanged extends Error {
 }
 
 export class LimitWatch {
-  /** Those of the connection, live. Empty in a release of Node that has none. */
+  /** Those of the connection, live. */
   #limits: Limits = {};
   /** The limits with which each command begins. */
   #kept: Limits = {};
@@ -28,7 +28,7 @@ export class LimitWatch {
   #run: 1 | 2 | 3 = 1;
 
   watch(database: DatabaseSync): void {
-    this.#limits = ((database as { limits?: object }).limits as Limits | undefined) ?? {};
+    this.#limits = database.limits as object as Limits;
     this.#kept = { ...this.#limits };
     if (this.#run !== 3) this.#ofCommand = {};
   }

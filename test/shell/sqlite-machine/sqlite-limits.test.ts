@@ -1,5 +1,5 @@
 /** What a command does must not depend on whether its server has restarted since `db.limits` changed. */
-import { DatabaseSync } from "node:sqlite";
+import type { DatabaseSync } from "node:sqlite";
 import { describe, expect, it } from "vitest";
 import { opened } from "./opened.ts";
 
@@ -8,7 +8,7 @@ const insert = (length: number) => (db: DatabaseSync) =>
   db.prepare("INSERT INTO t (x) VALUES (?)").run("x".repeat(length));
 const LENGTHS = "SELECT length(x) FROM t ORDER BY n";
 
-describe.runIf("limits" in new DatabaseSync(":memory:"))("a limit", () => {
+describe("a limit", () => {
   it("that a command sets holds for that command only, also if it fails", async () => {
     const { apply, failureOf, values } = await opened();
     const limited = (length: number) => (db: DatabaseSync) => {
