@@ -287,6 +287,7 @@ export class Replica<S, R> {
       isFailing: this.#charsKept > 0,
       index: this.#snapshotIndex,
       entries: this.index - this.#snapshotIndex,
+      // A large `initial` is not put down to commands, because `begin` has measured it.
       hasOutgrownTrials: this.#trials?.check.isSmall === false,
     };
   }

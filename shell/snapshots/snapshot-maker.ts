@@ -38,7 +38,10 @@ export class SnapshotMaker<S, R> {
   /** The snapshots and backups that still read a state. */
   readonly readers = new StateReaders();
   readonly #host: MakerHost<S, R>;
-  /** A large `initial` says nothing of what commands add. */
+  /**
+   * A large `initial` says nothing of what commands add. This server has no snapshot of it, so
+   * `HeapRoom` would put its whole size down to the first commands.
+   */
   #beganSmall = false;
 
   constructor(host: MakerHost<S, R>) {

@@ -163,7 +163,7 @@ export class Snapshots {
 
   /**
    * Serves a follower that needs an image while no new snapshot can be taken. The log cannot be
-   * compacted up to a machine on disk that has restarted ahead of its kernel, or waits for a
+   * compacted up to a machine on disk that has restarted ahead of its kernel, or waits for an
    * outcome record. But the next commit may need that follower. So the snapshot at which the log
    * begins gets an image of the machine's present state, which is ahead of that snapshot.
    */

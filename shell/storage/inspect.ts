@@ -31,7 +31,6 @@ import {
   snapshotsFolder,
 } from "./snapshot-file.ts";
 
-/** Bytes of files. */
 /**
  * The disk space that a server's directory uses; null if it cannot be read. The server may be
  * running.
