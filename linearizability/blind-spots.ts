@@ -160,5 +160,6 @@ function plainKey(key: unknown): string {
     Uint8Array.from(escapes.split("%").slice(1), (it) => Number.parseInt(it, 16));
   const decoded = String(key).replace(/(%[\da-f]{2})+/gi, (it) => UTF8.decode(bytes(it)));
   const text = decoded.normalize().toLowerCase();
-  return text.replace(/^[\s/:"]+|[\s/:"]+$/g, "");
+  // Without the lookbehind, many such signs within a key would take quadratic time.
+  return text.replace(/^[\s/:"]+|(?<![\s/:"])[\s/:"]+$/g, "");
 }

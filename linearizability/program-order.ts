@@ -62,7 +62,8 @@ export function inProgramOrder<State, Input, Output>(
     name,
     initial: { state: initial, done: {} },
     step({ state, done }, { input, process, after }, output) {
-      if (after !== undefined && after !== (done[process] ?? 0)) return [];
+      const count = Object.hasOwn(done, process) ? done[process] : 0;
+      if (after !== undefined && after !== count) return [];
       const now = after === undefined ? done : { ...done, [process]: after + 1 };
       return model.step(state, input, output).map((it) => ({ state: it, done: now }));
     },

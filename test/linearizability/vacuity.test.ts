@@ -46,9 +46,22 @@ describe("in a program", () => {
     ["one long overlap", [call(WRITE, 0, 5000, null), call(READ, 0, 5000, 1, "b")]],
     ["keys that are only written or only read", [...checked, ...apart("user/1", "user/2")]],
     ["two spellings that are both read", [...checked, ...apart("a", "A"), readOf("a", 1)]],
+    ["a key with a million spaces", [...checked, ...apart(`a${" ".repeat(1e6)}b`, "b")]],
     ["times that touch", [written, call(READ, 2, 2, 1), call(READ, 2, 3, 1)]],
     ["overlapping calls of a process", [written, call(READ, 1, 3, null), call(READ, 4, 5, 1)]],
   ])("%s is linearizable", (_, history) => {
+    expect(verdictOf(register, history)).toBe("linearizable");
+  });
+
+  it.each(["a", "constructor"])("finds the order of the process %s among equal times", (name) => {
+    const history = [
+      call(READ, 1, 1, null, name),
+      call(WRITE, 1, 2, null, name),
+      call(READ, 2, 2, 1, name),
+      call(WRITE, 2, 3, null, name),
+      call(READ, 3, 3, 1, name),
+      call(READ, 5, 6, 1, name),
+    ];
     expect(verdictOf(register, history)).toBe("linearizable");
   });
 
