@@ -1,6 +1,9 @@
 /** Configurations that check less than they seem to, each beside sound ones. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { explore, gapsOf, simulate } from "../../tla-checker/index.ts";
+import { explore, gapsOf, loadFile, simulate } from "../../tla-checker/index.ts";
+import { inFolder } from "../tools/folders.ts";
 import { inlineModel } from "./inline-model.ts";
 
 const tla = String.raw;
@@ -43,6 +46,21 @@ it("is incomplete if the configuration names no invariant", async () => {
   expect(await gaps([], "CHECK_DEADLOCK FALSE")).toContain("has no INVARIANT");
   const model = await modelOf(SAFE, "");
   expect(gapsOf(model, await simulate(model, { walks: 2 })).join()).toContain("nothing checks");
+});
+
+it("finds a forgotten invariant among 40 modules that each extend all earlier ones", async () => {
+  const names = Array.from({ length: 40 }, (_, at) => `M${at}`);
+  const model = await inFolder((folder) => {
+    for (const [at, name] of names.entries()) {
+      const parents = ["Naturals", ...names.slice(0, at)].join(", ");
+      const lines = at === 0 ? [...COUNTER, ...SAFE] : [];
+      const text = [`---- MODULE ${name} ----`, `EXTENDS ${parents}`, ...lines, "===="];
+      writeFileSync(join(folder, `${name}.tla`), text.join("\n"));
+    }
+    writeFileSync(join(folder, "M39.cfg"), "CONSTANT Most = 2 INIT Init NEXT Next");
+    return loadFile(join(folder, "M39.tla"), join(folder, "M39.cfg"));
+  });
+  expect(gapsOf(model, await explore(model)).join()).toContain("nothing checks Safe:");
 });
 
 it("is incomplete if an invariant is given as a property, or reads no variable", async () => {

@@ -81,9 +81,11 @@ function forgottenGap(names: readonly string[]): string {
 }
 
 /** Those of a module, and of all that it extends. */
-function unitsOf(name: string, find: FindModule): readonly Unit[] {
+function unitsOf(name: string, find: FindModule, seen = new Set<string>()): readonly Unit[] {
+  if (seen.has(name)) return [];
+  seen.add(name);
   const { units = [], extends: parents = [] } = find(name) ?? {};
-  return [...new Set([...units, ...parents.flatMap((it) => unitsOf(it.name, find))])];
+  return [...units, ...parents.flatMap((it) => unitsOf(it.name, find, seen))];
 }
 
 /** The formulas over variables that nothing mentions, other than specifications. */
