@@ -75,6 +75,13 @@ export function* shrinking<K extends string = never>(
         hasShrunk = (yield* prune(part, size)) || hasShrunk;
       }
     }
+    hasShrunk ||= best.faults.length > 0 && (yield* tried(bunched(best)));
   }
   return best;
+}
+
+/** A fault may matter only because the operations that it holds up then arrive together. */
+function bunched<K extends string>(plan: Plan<K>): Plan<K> {
+  const at = plan.orders[0]?.at ?? 0;
+  return { ...plan, faults: [], orders: plan.orders.map((order) => ({ ...order, at })) };
 }
