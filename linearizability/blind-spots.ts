@@ -145,6 +145,10 @@ function twoSpellings<State, Input, Output>(
       .filter(({ history }) => history.every((it) => mayChange(model, it) === isChange))
       .map(({ partition }) => partition);
   const written = new Map(keysWith(true).map((key) => [plainKey(key), key]));
+  // Whoever writes under two spellings means two keys, as with short random names.
+  const changed = objects.filter(({ history }) => history.some((it) => mayChange(model, it)));
+  const spellings = new Set(changed.map(({ partition }) => plainKey(partition)));
+  if (spellings.size < changed.length) return null;
   for (const key of keysWith(false)) {
     if (!written.has(plainKey(key))) continue;
     const [a, b] = [written.get(plainKey(key)), key].map((it) => JSON.stringify(it));

@@ -65,6 +65,12 @@ describe("in a program", () => {
     expect(verdictOf(register, history)).toBe("linearizable");
   });
 
+  it("takes keys that differ in case for two, if two such keys are both written", () => {
+    const others = ["xY", "Xy"].map((key, at) => call({ ...WRITE, key }, 1, 2, null, `p${at}`));
+    const history = [...checked, ...apart("aB", "Ab"), ...others];
+    expect(verdictOf(register, history)).toBe("linearizable");
+  });
+
   it("finds the order that keeps that of each process, if the first does not", () => {
     const other = call({ ...WRITE, value: null }, 0, 9, null, "b");
     expect(verdictOf(register, [written, call(READ, 2, 3, null), other])).toBe("linearizable");
