@@ -71,6 +71,13 @@ it("end with the lease however busy the host was: the clock is looked at first",
   expect(cluster.outcomes.success).toBe(success);
 });
 
+it("end by the time of the read's own batch, even if the wall clock was set back", () => {
+  const { cluster, leader, read } = confirmed(true);
+  cluster.now += 300;
+  leader.slept = -150;
+  expect(read().answered).toBe(0);
+});
+
 it("go on while the leader is cut off, and end before another can have been elected", () => {
   const { cluster, leader, read } = confirmed(true);
   cluster.isolated = leader.id;
