@@ -57,7 +57,7 @@ export interface PartialReads<S> {
 export type MemberChange = Effect.Effect<void, RequestError>;
 
 /** The calls that change members. They return `A`, and take the options `O`. */
-export type Membership<A = MemberChange, O = MemberOptions> = MemberCalls<A, O>;
+export interface Membership<A = MemberChange, O = MemberOptions> extends MemberCalls<A, O> {}
 
 /** Proposes commands that take effect at most once, however often they must be sent. */
 export interface Session<R> {
