@@ -76,7 +76,7 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
   linearizability: {
     ...INTERRUPTED,
     0: "the history is linearizable",
-    1: "the history is not linearizable",
+    1: 'the history is not linearizable, or the check is "Incomplete"',
     3: "stopped at a limit before it was decided",
   },
   put: CLIENT,
@@ -100,8 +100,10 @@ const BY_SUBCOMMAND: Readonly<Record<string, Meanings>> = {
   audit: {
     ...INTERRUPTED,
     0: "the journals, and the history if given, are verified",
-    1: "a journal was changed, or shows a violation; the history is not linearizable",
-    3: "the history was not decided within limits, or steps of an older kernel were not replayed",
+    1: "a journal was changed, or shows a violation; the history does not pass",
+    3:
+      "a journal is missing, or none has a step; the history was not decided within limits; " +
+      "or steps of an older kernel were not replayed",
   },
   tla: {
     ...INTERRUPTED,
