@@ -71,11 +71,9 @@ export class Runtime<S, R> {
     });
   }
 
-  readonly enqueue = (request: ServerRequest<S, R>): void => {
-    const input = { kind: "request", request } as const;
-    if (this.#closing !== null) this.#driver().refuseAll([input]);
-    else this.offer(input);
-  };
+  /** A stopped server too answers in a later turn, or a retry loop would freeze the process. */
+  readonly enqueue = (request: ServerRequest<S, R>): void =>
+    void this.offer({ kind: "request", request });
 
   /** Gives the driver the input that `work` leads to. A rejection stops the server. */
   readonly whenDone = (work: Promise<Input<S, R>>): void =>
