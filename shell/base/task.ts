@@ -2,7 +2,7 @@
  * Work that ends later, in plain values. A write passes through several such steps, and a fiber or
  * a promise for each would cost more than replicating its command.
  */
-import { addAbortListener } from "node:events";
+import { onAbort } from "./abort.ts";
 import type { RequestError } from "./errors.ts";
 
 export type Result<A, E = RequestError> = { readonly value: A } | { readonly error: E };
@@ -49,19 +49,19 @@ export function promiseOf<A, E>(
   errorOf = (reason: unknown): unknown => reason,
 ): Promise<A> {
   return new Promise((resolve, reject) => {
-    let listener: Disposable | undefined;
+    let stopListening: Cancel | undefined;
     let cancel: Cancel | undefined;
     if (signal) {
       if (typeof signal.addEventListener !== "function")
         return reject(new TypeError("signal: expected an AbortSignal"));
       if (signal.aborted) return reject(signal.reason);
-      listener = addAbortListener(signal, () => {
+      stopListening = onAbort(signal, () => {
         reject(errorOf(signal.reason));
         cancel?.();
       });
     }
     cancel = task((result) => {
-      listener?.[Symbol.dispose]();
+      stopListening?.();
       if ("error" in result) reject(result.error);
       else resolve(result.value);
     });
