@@ -3,6 +3,7 @@
  * around it, and the key-value service uses it as it is.
  */
 
+import { addAbortListener } from "node:events";
 import type { Configuration, ServerId, Snapshot } from "../../kernel/index.ts";
 import { latestConfiguration } from "../../kernel/index.ts";
 import { partOf } from "../../state-machine/data-copy.ts";
@@ -94,7 +95,8 @@ export function plainServerOf<S, R>(host: PlainHost<S, R>): PlainServer<S, R> {
   const status = (): Status => statusWithNames(driver.status);
   const membership = membershipOf(calls, calls.leaderCalls);
   const stopAnnouncing = announceMove(calls, membership);
-  runtime.lifetime.signal.addEventListener("abort", () => stopAnnouncing?.());
+  const { offer, failed, lifetime } = runtime;
+  addAbortListener(lifetime.signal, () => stopAnnouncing?.());
   const resources = { heap, disk: () => store.diskUsage(), expiry: link.expiry };
   return {
     ...membership,
@@ -113,14 +115,14 @@ export function plainServerOf<S, R>(host: PlainHost<S, R>): PlainServer<S, R> {
     status,
     counters: () => driver.counters,
     metrics: () => metricsOf(status(), driver.counters, link.counters(), runtime.writes, resources),
-    failed: runtime.failed,
+    failed,
     whyNot: (activity) => permissions.whyNot(activity),
     wrongState: () => (monitor.seals?.refusal === undefined ? null : monitor.divergence),
     onDemoted: (listener) => {
       announcements.onDemoted = listener;
     },
     stepDown: (isAsked) =>
-      stepDown({ ...calls, driver, offer: runtime.offer, link, status, transfer }, isAsked),
+      stepDown({ ...calls, driver, offer, failed, link, status, transfer }, isAsked),
     expectCrash: () => driver.expectCrash(),
     backupSource: backupSourceOf(host, read),
   };

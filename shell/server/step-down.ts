@@ -25,6 +25,8 @@ export interface StepDownHost<S, R> {
   readonly clock: Clock;
   readonly driver: Driver<S, R>;
   readonly offer: (input: Input<S, R>) => void;
+  /** Resolves when the server has stopped, which ends no wait in the driver. */
+  readonly failed: Promise<unknown>;
   readonly queue: Pick<CallQueue, "drain">;
   readonly taker: Pick<AttemptTaker<R>, "hasTakenProposals" | "hasHandedOut">;
   readonly link: Pick<Link, "drain">;
@@ -37,14 +39,15 @@ export interface StepDownHost<S, R> {
  * leader, and have their answers: a broken connection would leave their outcomes unknown.
  */
 export async function stepDown<S, R>(host: StepDownHost<S, R>, isAsked: boolean): Promise<void> {
-  const { clock, driver, offer, queue, taker, link, status, transfer } = host;
+  const { clock, driver, offer, failed, queue, taker, link, status, transfer } = host;
   const { monitor, batcher, timing } = driver.parts;
   await queue.drain();
   if (driver.hasStopped) return;
   const hasSuccessor = successorOf(status()) !== null;
   // It first puts the outcomes of its last commands into the log.
   const settled = new Promise<void>((done) => offer({ kind: "stopping", done }));
-  await atMost(clock, monitor.seals?.mayHoldOnlyCopy ? SNAPSHOT_MS : SETTLE_MS, settled);
+  const settleMs = monitor.seals?.mayHoldOnlyCopy ? SNAPSHOT_MS : SETTLE_MS;
+  await atMost(clock, settleMs, Promise.race([settled, failed]));
   const successor = successorOf(status());
   if (successor !== null) await atMost(clock, TRANSFER_MS, new Promise(transfer(successor)));
   const follows = (): boolean => driver.route.role === "follower";
