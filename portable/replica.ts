@@ -287,13 +287,13 @@ export class Replica<S, R> {
       isFailing: this.#charsKept > 0,
       index: this.#snapshotIndex,
       entries: this.index - this.#snapshotIndex,
-      // A large `initial` is not put down to commands, because `begin` has measured it.
-      hasOutgrownTrials: this.#trials?.check.isSmall === false,
     };
   }
 
   get isShortOfRoom(): boolean {
-    return this.room.needsSnapshot(this.held, this.#settings.runtime.now());
+    // A large `initial` is not put down to commands, because `begin` has measured it.
+    const hasOutgrownTrials = this.#trials?.check.isSmall === false;
+    return this.room.needsSnapshot(this.held, this.#settings.runtime.now(), hasOutgrownTrials);
   }
 
   /**

@@ -45,8 +45,6 @@ export interface Held {
   /** The entry of that snapshot, and how many were applied since. */
   readonly index: LogIndex;
   readonly entries: number;
-  /** The state has become too large for trial snapshots. */
-  readonly hasOutgrownTrials: boolean;
 }
 
 interface Proposal {
@@ -93,10 +91,13 @@ export class HeapRoom {
     };
   }
 
-  /** Whether to measure the state now. That snapshot waits for no follower. */
-  needsSnapshot(held: Held, now: number): boolean {
+  /**
+   * Whether to measure the state now. That snapshot waits for no follower. `hasOutgrownTrials` says
+   * that the state has become too large for trial snapshots.
+   */
+  needsSnapshot(held: Held, now: number, hasOutgrownTrials: boolean): boolean {
     const { snapshot, isFailing, entries } = held;
-    if (this.#isUnexplained(held)) return true;
+    if (hasOutgrownTrials && this.#isUnexplained(held)) return true;
     const since = held.since + entries * this.#excessIn(held);
     if (since === 0 || snapshot + since < this.#limit) return false;
     if (!isFailing && since >= SPACING * this.#limit) return true;
@@ -163,10 +164,10 @@ export class HeapRoom {
     return count;
   }
 
-  /** Whether the state is far larger than its commands, and no snapshot has told by how much. */
-  #isUnexplained({ snapshot, since, hasOutgrownTrials }: Held): boolean {
+  /** Whether a large state has had few commands, and no snapshot has told how much each adds. */
+  #isUnexplained({ snapshot, since }: Held): boolean {
     const isFirst = this.#attemptedAt === Number.NEGATIVE_INFINITY && this.#limit !== Infinity;
-    return isFirst && hasOutgrownTrials && since > 0 && snapshot + since < FEW_CHARS;
+    return isFirst && since > 0 && snapshot + since < FEW_CHARS;
   }
 
   /**

@@ -134,8 +134,11 @@ export class Monitor<S, R> {
 
   /** Tells the followers how far they may apply. */
   sendNotice(state: State): void {
-    const report = this.#briefReport(true);
-    for (const peer of this.#members(state)) this.#host.send(peer, report);
+    let report: ReplicaReport | undefined;
+    for (const peer of this.#members(state)) {
+      report ??= this.#briefReport(true);
+      this.#host.send(peer, report);
+    }
   }
 
   applied(step: Step<S, R>): void {

@@ -134,12 +134,11 @@ export class Snapshots {
     const from = isMeasured ? pending.index : base;
     const to = Math.min(applied, commitIndex);
     const snapshot = isMeasured ? pending.imageBytes : this.#imageBytes;
-    const hasOutgrownTrials = this.#host.hasOutgrownTrials?.() ?? false;
     const entries = Math.max(0, to - from);
     if (entries > 0) this.#chars.follow(log, to);
     const since = entries === 0 ? 0 : this.#chars.between(from, to) + ENTRY_CHARS * entries;
     const isFailing = entries > 0 && (this.#isGone || (this.#failed?.index ?? 0) > from);
-    return { snapshot, index: from, since, entries, isFailing, hasOutgrownTrials };
+    return { snapshot, index: from, since, entries, isFailing };
   }
 
   /** A snapshot was made as a trial or for a backup. `failure` is null if it was good. */
@@ -294,7 +293,8 @@ export class Snapshots {
   #measureAt(applied: LogIndex | null): LogIndex | null {
     const { room, core } = this.#host;
     if (room === undefined || applied === null) return null;
-    return room.needsSnapshot(this.held(applied), core.now) ? applied : null;
+    const hasOutgrownTrials = this.#host.hasOutgrownTrials?.() ?? false;
+    return room.needsSnapshot(this.held(applied), core.now, hasOutgrownTrials) ? applied : null;
   }
 
   #followers(role: State["role"]): readonly LogIndex[] {
