@@ -18,6 +18,8 @@ const OBLIGATIONS = CHAIN.map(({ title }) => title).filter(
 );
 
 const IN_QUORUMS = "inCommitQuorum inBothQuorums";
+const BAD_LIMIT = "attemptAt around withSessions";
+const REPEATED = "attemptAt applyOnce";
 
 /** Lemmas of progress that ask about the step as a whole, and so name the effect at position -1. */
 const OF_WHOLE_STEPS = [
@@ -70,8 +72,10 @@ const DEAD: Record<string, string[]> = {
   "clients: the properties": ["recallOrigin findReplacement"],
   // The code throws if `maxSessions` is below 1, and the statement passes no such number.
   "sessions: withSessions: the first world": ["firstWorld around withSessions"],
-  "sessions: withSessions: the event apply": ["around withSessions"],
+  "sessions: withSessions: the event apply": [BAD_LIMIT],
   "sessions: withSessions: the event restore": ["around withSessions"],
+  // Also, only a command that runs can throw, so neither attempt repeats the last number.
+  "sessions: withSessions: the event fail": [BAD_LIMIT, REPEATED, REPEATED],
   ...Object.fromEntries(OF_WHOLE_STEPS.map((it) => [`progress: ${it}`, [""]])),
   // The false message of `induction: the event send`.
   "progress: live quorum: the event send": ["keepsTheModel"],

@@ -25,7 +25,10 @@ export async function pathsOf(title: string, sources: Sources): Promise<readonly
   for (const method of ["assume", "require"] as const) {
     const original = run[method].bind(run);
     run[method] = (term: Term, label = "") => {
-      const path = paths.get(run.path) ?? { calls: run.calls.join(" ").trim(), labels: [] };
+      const path = paths.get(run.path) ?? {
+        calls: run.calls.filter(Boolean).join(" "),
+        labels: [],
+      };
       path.labels.push(label);
       if (run.isInPlainCode) paths.set(run.path, path);
       original(term, label);
