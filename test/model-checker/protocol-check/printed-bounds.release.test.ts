@@ -46,7 +46,7 @@ describe.each(ALL)("with %j", (bounds) => {
     const arrives = { over: "all", holds: ({ b }: Record<string, Log>) => b?.[0] === "x" } as const;
     const { verdict, gaps } = await checkProtocol(
       { ...logging(["x"], ["x"]), eventually: { arrives } },
-      bounds,
+      { byzantine: [], ...bounds },
     );
     const mayBeLost = /may be (duplicated or )?lost/.test(printed);
     expect([verdict, gaps]).toEqual([mayBeLost ? "violated" : "exhausted", []]);
