@@ -119,6 +119,11 @@ export class Seals<S> {
     return call !== undefined && own.status === "waiting" && !this.#printer.isQuick;
   }
 
+  /** Whether a print is under way for which commands need not wait. */
+  get isPrintingAside(): boolean {
+    return this.#printer.isBusy && this.#isPrintingForCall && this.#options.sealer.isImmutable;
+  }
+
   /** Whether a replay may not give its state, so that it must take a snapshot before it stops. */
   get mayHoldOnlyCopy(): boolean {
     const { standing, record, isOld } = this.#soundness;
@@ -203,8 +208,7 @@ export class Seals<S> {
         if (this.#beginNext(held, intent)) continue;
         return intent !== "snapshot" || this.#allowsSnapshot;
       }
-      const mayGoOn = this.#options.sealer.isImmutable && this.#isPrintingForCall;
-      if (intent === "command" && mayGoOn && !this.isDueBy(this.#index)) return true;
+      if (intent === "command" && this.isPrintingAside && !this.isDueBy(this.#index)) return true;
       printer.slice();
       if (printer.isBusy && !hasTime()) return false;
     }
