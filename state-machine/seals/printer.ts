@@ -3,8 +3,8 @@ import { Meter, type Steps } from "./fingerprint.ts";
 import type { Print } from "./seal.ts";
 import type { Held, Sealer } from "./sealer.ts";
 
-/** The pause after a round's print, as a multiple of its duration. That makes 2 % of the time. */
-const REST_FACTOR = 50;
+/** The pause after a round's print, as a multiple of its duration. That makes 1 % of the time. */
+const REST_FACTOR = 100;
 const LEAST_REST_MS = 1000;
 /** The same after a print for a reader. A second one follows it. */
 const READER_REST_FACTOR = 400;
