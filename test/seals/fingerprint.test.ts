@@ -98,7 +98,7 @@ it("the work follows the objects, however deep or often shared", () => {
   expect(meter.values).toBeLessThan(200_000);
 });
 
-it("a server rests fifty times as long as a print takes, but not for one stall", () => {
+it("a server rests a hundred times as long as a print takes, but not for one stall", () => {
   let [now, ms] = [0, 0];
   const digest = () => {
     now += ms;
@@ -111,5 +111,5 @@ it("a server rests fifty times as long as a print takes, but not for one stall",
     printer.begin({ state: 0 }, "", () => {});
     return printer.restMs;
   };
-  expect([1, 900, 1, 300, 300].map(restAfter)).toEqual([1000, 1000, 1000, 1000, 15_000]);
+  expect([1, 900, 1, 300, 300].map(restAfter)).toEqual([1000, 1000, 1000, 1000, 30_000]);
 });
