@@ -166,15 +166,20 @@ function cellsOf({ name, inFlight, perSecond, p50, p99, cpuMicros, bytes, errors
   return [name, `${inFlight || "random"}`, whole(perSecond), ...latencies, ...costs, `${errors}`];
 }
 
-/** By a count, because a slow machine would otherwise measure the compiler. */
-async function warmUp(contender: Contender, inFlight: number): Promise<void> {
-  for (let left = warmUpWrites; left > 0;) {
-    // At the measured rate, random arrivals would take minutes.
-    const hurried = inFlight === RANDOM && { rate: Math.max(rate, 3000) };
-    const { done } = await contender.load({ ...orderOf(inFlight, 1), ...hurried });
-    // Its rounds will show that it stalls.
-    if (done === 0) return;
-    left -= done;
+/**
+ * By a count, because a slow machine would otherwise measure the compiler. They take turns, so that
+ * none has been idle for longer than another when the rounds begin.
+ */
+async function warmUp(contenders: readonly Contender[], inFlight: number): Promise<void> {
+  // At the measured rate, random arrivals would take minutes.
+  const hurried = inFlight === RANDOM && { rate: Math.max(rate, 3000) };
+  const all = contenders.map((contender) => ({ contender, left: warmUpWrites }));
+  while (all.some(({ left }) => left > 0)) {
+    for (const it of all) {
+      const { done } = await it.contender.load({ ...orderOf(inFlight, 1), ...hurried });
+      // Its rounds will show that it stalls.
+      it.left = done === 0 ? 0 : it.left - done;
+    }
   }
 }
 
@@ -185,9 +190,7 @@ async function table(
   counts: readonly number[] = loads,
   roundSeconds = seconds,
 ): Promise<readonly Row[]> {
-  for (const inFlight of counts.toReversed()) {
-    for (const contender of contenders) await warmUp(contender, inFlight);
-  }
+  for (const inFlight of counts.toReversed()) await warmUp(contenders, inFlight);
   const rows: Row[] = [];
   for (const inFlight of counts) {
     const order = orderOf(inFlight, roundSeconds);
