@@ -144,26 +144,27 @@ function twoSpellings<State, Input, Output>(
     objects
       .filter(({ history }) => history.every((it) => mayChange(model, it) === isChange))
       .map(({ partition }) => partition);
-  const written = new Map(keysWith(true).map((key) => [plainKey(key), key]));
-  // Whoever writes under two spellings means two keys, as with short random names.
   const changed = objects.filter(({ history }) => history.some((it) => mayChange(model, it)));
-  const spellings = new Set(changed.map(({ partition }) => plainKey(partition)));
-  if (spellings.size < changed.length) return null;
+  const texts = new Set(changed.map(({ partition }) => String(partition)));
+  // Whoever writes both "aB" and "Ab" tells keys apart by case, as with short random names.
+  const heedsCase = new Set(texts.values().map((it) => it.toLowerCase())).size < texts.size;
+  const formOf = (key: unknown): string =>
+    heedsCase ? plainKey(key) : plainKey(key).toLowerCase();
+  const written = new Map(keysWith(true).map((key) => [formOf(key), key]));
   for (const key of keysWith(false)) {
-    if (!written.has(plainKey(key))) continue;
-    const [a, b] = [written.get(plainKey(key)), key].map((it) => JSON.stringify(it));
+    if (!written.has(formOf(key))) continue;
+    const [a, b] = [written.get(formOf(key)), key].map((it) => JSON.stringify(it));
     const cure = `spell both alike, or read ${a} too`;
     return `the key ${a} is only written, and ${b} is only read: ${cure}`;
   }
   return null;
 }
 
-/** Without case, the escapes of URLs, and spaces, slashes, colons or quotes around it. */
+/** Without the escapes of URLs, and spaces, slashes, colons or quotes around it. */
 function plainKey(key: unknown): string {
   const bytes = (escapes: string): Uint8Array =>
     Uint8Array.from(escapes.split("%").slice(1), (it) => Number.parseInt(it, 16));
   const decoded = String(key).replace(/(%[\da-f]{2})+/gi, (it) => UTF8.decode(bytes(it)));
-  const text = decoded.normalize().toLowerCase();
   // Without the lookbehind, many such signs within a key would take quadratic time.
-  return text.replace(/^[\s/:"]+|(?<![\s/:"])[\s/:"]+$/g, "");
+  return decoded.normalize().replace(/^[\s/:"]+|(?<![\s/:"])[\s/:"]+$/g, "");
 }

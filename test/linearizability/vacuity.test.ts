@@ -67,8 +67,10 @@ describe("in a program", () => {
 
   it("takes keys that differ in case for two, if two such keys are both written", () => {
     const others = ["xY", "Xy"].map((key, at) => call({ ...WRITE, key }, 1, 2, null, `p${at}`));
-    const history = [...checked, ...apart("aB", "Ab"), ...others];
-    expect(verdictOf(register, history)).toBe("linearizable");
+    const verdictWith = (written: string, read: string) =>
+      verdictOf(register, [...checked, ...apart(written, read), ...others]);
+    expect(verdictWith("aB", "Ab")).toBe("linearizable");
+    expect(verdictWith("/user", "user")).toMatch(/^incomplete: .*is only written/);
   });
 
   it("finds the order that keeps that of each process, if the first does not", () => {
