@@ -161,3 +161,20 @@ it("the client drops no condition of a caller without types", async () => {
   // `map` passes further arguments, which are no conditions.
   expect(await Promise.all(["lock"].map(client.delete))).toMatchObject([{ revision: 0 }]);
 });
+
+it("a lock from compare-and-set has one holder, and each holder has a greater revision", async () => {
+  const path = "/v1/kv/recipe";
+  const put = (at: number, value: string, expectedRevision: number) =>
+    ask(at, `PUT ${path}`, JSON.stringify({ value, expectedRevision }));
+  const rivals = await Promise.all([0, 1, 2].map((at) => put(at, `client ${at}`, 0)));
+  expect(rivals.map(({ status }) => status).sort()).toEqual([200, 409, 409]);
+  const taken = rivals.find(({ status }) => status === 200)!.body.revision;
+  const renewed = (await put(0, "first", taken)).body.revision;
+  expect((await put(1, "too early", taken)).status).toBe(409);
+  const takenOver = (await put(1, "second", (await ask(1, `GET ${path}`)).body.revision)).body;
+  expect((await put(0, "", renewed)).status).toBe(409);
+  const released = (await put(1, "", takenOver.revision)).body.revision;
+  const revisions = [taken, renewed, takenOver.revision, released];
+  revisions.push((await put(2, "third", released)).body.revision);
+  for (const [at, it] of revisions.entries()) expect(it).toBeGreaterThan(revisions[at - 1] ?? 0);
+});
