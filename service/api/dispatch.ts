@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
 import * as Effect from "effect/Effect";
 import * as Exit from "effect/Exit";
-import { chunksOfText } from "../../shell/base/snapshot-source.ts";
+import { chunksOfText, dropParts } from "../../shell/base/snapshot-source.ts";
 import type { IsAllowedHost } from "./allowed-hosts.ts";
 import { type Authorize, tokenHash } from "./auth.ts";
 import { limited } from "./batch.ts";
@@ -312,6 +312,7 @@ function answer(
   const isText = typeof type === "string";
   const body = isText ? (value as string | Iterable<string>) : JSON.stringify(value);
   const length = typeof body === "string" ? Buffer.byteLength(body) : null;
+  if (typeof body !== "string") response.once("close", () => dropParts(body));
   // A refusal would deny writes that have happened. The limit on commands bounds their answers.
   const refusal = operation === BATCH ? null : checkMemoryLimit(options, turn, length ?? 0);
   if (refusal !== null) return answerProblem(options, response, refusal);

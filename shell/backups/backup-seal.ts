@@ -5,8 +5,9 @@ import { findingText } from "../../state-machine/seals/advice.ts";
 import { recordAtStart } from "../../state-machine/seals/record.ts";
 import { ReplayCheck } from "../../state-machine/seals/replay-check.ts";
 import { type Digest, sealerOf } from "../../state-machine/seals/sealer.ts";
+import type { Diagnosis } from "../base/codes.ts";
 import { unlessThrows } from "../base/error-message.ts";
-import { advise, fail } from "../storage/errors.ts";
+import { advise } from "../storage/errors.ts";
 import { readIdentityFile } from "../storage/peer-registry.ts";
 
 export interface SealOptions<S> {
@@ -31,12 +32,15 @@ export function sealCheckOf<S, R>(
   return check;
 }
 
-export function assertSealed<S>(directory: string, check: ReplayCheck<S> | undefined): void {
-  if (check?.likeness.kind !== "differs") return;
+/** How the replay differs from the stored seal; undefined if it does not. */
+export function differenceIn<S>(
+  check: ReplayCheck<S> | undefined,
+): { readonly what: string; readonly wayOut: Diagnosis } | undefined {
+  if (check?.likeness.kind !== "differs") return undefined;
   const { at } = check.seal;
   const wayOut =
     "give the code that this server ran, or back up another server. " +
     `To accept this state, pass \`rewriteHistory: ${at}\``;
   const what = findingText({ at, what: check.likeness.what, from: "stored" });
-  fail(directory, what, advise("wrong-machine", wayOut));
+  return { what, wayOut: advise("wrong-machine", wayOut) };
 }

@@ -22,7 +22,7 @@ import type { PromiseServer } from "../api/promise-server.ts";
 import { tagged, tagOfMessage } from "../base/codes.ts";
 import { messageOf, unlessThrows } from "../base/error-message.ts";
 import { StorageError } from "../base/errors.ts";
-import { chunksOfText, SnapshotEncoder } from "../base/snapshot-source.ts";
+import { chunksOfText, dropParts, SnapshotEncoder } from "../base/snapshot-source.ts";
 import type { Status } from "../base/status.ts";
 import { mapped, promiseOf } from "../base/task.ts";
 import { ownerName } from "../interfaces/owner-name.ts";
@@ -42,7 +42,7 @@ import { NoRoom } from "../storage/room.ts";
 import { wholeOf } from "../storage/snapshot-file.ts";
 import { type OpenedImage, replicaOf, StoredReplica } from "../stored-machine/stored-replica.ts";
 import { openBackup, restoreContents, saveBackup } from "./backup-file.ts";
-import { assertSealed, type SealOptions, sealCheckOf } from "./backup-seal.ts";
+import { differenceIn, type SealOptions, sealCheckOf } from "./backup-seal.ts";
 import { replay } from "./replay-stored.ts";
 import { readStored, readStoredWith, type Stored } from "./salvage.ts";
 
@@ -91,16 +91,11 @@ function* lazyParts<S>(machine: StateMachine<S, unknown>, state: S): Generator<s
 }
 
 /** Streams the parts of a snapshot to `file`. If making them throws, no file is left. */
-async function save<S>(
+async function save(
   file: string,
   cluster: string,
-  machine: StateMachine<S, unknown>,
-  {
-    state,
-    fields,
-    ledger,
-    snapshot,
-  }: Pick<Replayed<S>, "state" | "fields" | "ledger" | "snapshot">,
+  { ledger, snapshot }: Pick<Replayed<unknown>, "ledger" | "snapshot">,
+  fields: readonly string[],
   makeParts: () => Iterable<string>,
   onNoSnapshot: (error: unknown) => void = () => {},
 ): Promise<Omit<BackupSummary, "failedCommands">> {
@@ -114,9 +109,8 @@ async function save<S>(
       }
     });
   const parts = calling(makeParts);
-  const names = fieldsToRecord(machine, state, fields);
   const rules = { ...emptyLedger, version: ledger.version };
-  const encoder = new SnapshotEncoder(parts, preambleOf(rules, undefined, { fields: names }));
+  const encoder = new SnapshotEncoder(parts, preambleOf(rules, undefined, { fields }));
   const chunks = encoder.chunks();
   const next = (): Uint8Array | undefined => calling(() => chunks.next().value);
   const all = async function* (): AsyncGenerator<Uint8Array> {
@@ -125,7 +119,7 @@ async function save<S>(
   try {
     await saveBackup(file, cluster, snapshot, all());
   } finally {
-    chunks.return(undefined);
+    dropParts(parts);
   }
   return { lastIndex: snapshot.lastIndex, bytes: encoder.bytes };
 }
@@ -162,11 +156,12 @@ export async function backupServer<S, R, I, O extends JsonLike<O>>(
   ): Promise<BackupSummary> => {
     const { appliedIndex, term, configuration, machineVersion: version = 0 } = server.status();
     const snapshot = { lastIndex: appliedIndex, lastTerm: term, configuration };
-    const fields = own?.fields();
-    const at = { state: server.stale(), fields, ledger: { ...emptyLedger, version }, snapshot };
+    const state = server.stale();
+    const fields = isStoredMachine(machine) ? [] : fieldsToRecord(machine, state, own?.fields());
+    const at = { ledger: { ...emptyLedger, version }, snapshot };
     const saved = isStoredMachine(machine)
       ? saveImage(file, cluster, machine, at).catch(rethrown(file, "the machine gives no image"))
-      : save(file, cluster, machine, at, () => pin(lazyParts(machine, at.state)), onNoSnapshot);
+      : save(file, cluster, at, fields, () => pin(lazyParts(machine, state)), onNoSnapshot);
     return { ...(await saved), failedCommands: 0 };
   };
   const check =
@@ -235,9 +230,7 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   const { cluster, durable, data, ...found } = await readStored(dataDir);
   const warnings = warningsOf(found);
   trust(warnings);
-  const check = skipThrowing
-    ? undefined
-    : sealCheckOf(dataDir, machine, options as SealOptions<S>, durable);
+  const check = sealCheckOf(dataDir, machine, options as SealOptions<S>, durable);
   // Before the replay, because `restore` may overwrite the machine's own fields.
   const isMisread = withMachine(
     dataDir,
@@ -255,6 +248,7 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
   const mismatch = isMisread
     ? "the machine makes another snapshot of the stored one"
     : logMismatch(machine, data, replayed);
+  const fields = fieldsToRecord(machine, replayed.state, replayed.fields);
   // This comes after all other uses of the state, because `restore` may close or overwrite it.
   const text = withMachine(file, NO_SNAPSHOT, () =>
     restorableText(machine, replayed.state, checkSnapshots !== false),
@@ -265,12 +259,15 @@ export async function backupDirectory<S, R, I, O extends JsonLike<O>>(
       mismatch,
       advise("wrong-machine", `${ITS_MACHINE.message}, or \`force: true\` if it is`),
     );
-  if (options.force !== true) assertSealed(dataDir, check);
+  // A command that was left out explains any difference.
+  const difference = skipThrowing && failures.length > 0 ? undefined : differenceIn(check);
+  if (difference && options.force !== true) fail(dataDir, difference.what, difference.wayOut);
+  const doubts = difference ? [...(warnings ?? []), difference.what] : warnings;
   const failedCommands = failures.length + replayed.recorded;
   return {
-    ...(await save(file, cluster, machine, replayed, () => [text])),
+    ...(await save(file, cluster, replayed, fields, () => [text])),
     failedCommands,
-    ...(warnings && { warnings }),
+    ...(doubts && { warnings: doubts }),
   };
 }
 

@@ -106,6 +106,11 @@ export function* chunksOfBytes(data: Uint8Array): Generator<Uint8Array> {
   for (let at = 0; at < data.length; at += CHUNK) yield data.subarray(at, at + CHUNK);
 }
 
+/** Tells the maker of `parts` that nobody will read the rest. */
+export function dropParts(parts: Iterable<string>): void {
+  parts[Symbol.iterator]().return?.();
+}
+
 /** Encodes a machine's snapshot, and records why it cannot be stored. */
 export class SnapshotEncoder {
   readonly #parts: Iterable<string>;

@@ -17,11 +17,15 @@ export class StateReaders {
 
   /**
    * Returns `parts` as they are now, provided that `detach` has finished before the state changes.
+   * If nobody will read them, `dropParts` saves that work.
    */
   pin(parts: Iterable<string>): Iterable<string> {
     const reader = new Reader(parts[Symbol.iterator]());
     this.open = [...this.open.filter((it) => it.needsState), reader];
-    return reader.parts();
+    const pinned = reader.parts();
+    // A generator that has not begun would skip its `finally`.
+    pinned.next();
+    return pinned;
   }
 
   /** Before a command of `chars` characters: copies parts for the readers that lag. */
@@ -70,6 +74,7 @@ class Reader {
 
   *parts(): Generator<string> {
     try {
+      yield "";
       while (this.#copies.length > 0 || this.needsState) {
         const copy = this.#copies.shift();
         yield copy === undefined ? this.#readChunk() : copy();

@@ -15,7 +15,10 @@ export interface TransportLimits {
   readonly maxInboundConnections: number;
   /** Bytes that may wait for one peer: 32 MiB. More is dropped. */
   readonly maxQueuedBytes: number;
-  /** How far a message's term may exceed the highest that was seen: 1,000,000,000. */
+  /**
+   * How far a message's term may exceed the highest that was seen: 1,000,000,000. After a restore,
+   * keep it above the term, or no new member can join.
+   */
   readonly maxTermJump: number;
   /** Bytes of a snapshot from one peer: 512 MiB. */
   readonly maxSnapshotBytes: number;

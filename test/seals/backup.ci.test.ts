@@ -27,6 +27,12 @@ it("a backup checks the seal, and a restored server is guarded from its first st
   const file = join(folder, "backup");
   const refusal = await backupDirectory(file, optionsOf("old", 1)).catch(String);
   expect(refusal).toMatch(/`state.total` is not what it was.*give the code that this server ran/);
+  const forced = (fee: number) =>
+    backupDirectory(`${file}-forced-${fee}`, { ...optionsOf("old", fee), force: true });
+  expect(await forced(0)).not.toHaveProperty("warnings");
+  expect((await forced(1)).warnings).toEqual([expect.stringContaining("`state.total` is not")]);
+  const skipping = backupDirectory(file, { ...optionsOf("old", 1), skipThrowing: true });
+  await expect(skipping).rejects.toThrow("`state.total` is not what it was");
   await backupDirectory(`${file}-of-old-code`, optionsOf("old", 0));
   const rewriteHistory = Number(/rewriteHistory: (\d+)/.exec(refusal as string)![1]);
   await backupDirectory(file, { ...optionsOf("old", 1), rewriteHistory });

@@ -65,6 +65,28 @@ it("a backup of a running server has what was answered before", async () => {
   expect(await restored()).toBe(12);
 });
 
+it("a backup that cannot begin its file costs the next command nothing", async () => {
+  let snapshots = 0;
+  const counter: StateMachine<{ count: number }, number> = {
+    initial: { count: 0 },
+    apply: (state) => ({ state, response: ++state.count }),
+    snapshot(state) {
+      snapshots++;
+      return `${state.count}`;
+    },
+    restore: (text) => ({ count: Number(text) }),
+  };
+  const { server, file, options } = await shop(counter, "a");
+  const attempts = 50;
+  for (let count = 0; count < attempts; count++) {
+    await expect(backupServer(join(file, "no folder"), server, options)).rejects.toThrow();
+  }
+  snapshots = 0;
+  await server.propose("b");
+  // Seals and trials call `snapshot`, too.
+  expect(snapshots).toBeLessThan(attempts / 2);
+});
+
 it("a backup of a stopped server has its snapshot and the log after it", async () => {
   const { server, file, options, restored } = await shop(sum, "5");
   await server.takeSnapshot();
