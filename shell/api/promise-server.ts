@@ -64,7 +64,8 @@ export interface PromiseServer<S, R, C = string, A = C extends string ? string :
   readonly failed: Promise<Stopped>;
   /**
    * Stops the server. Open calls of sessions and forwarded proposals get up to four seconds, and
-   * new ones are refused. Then a leader tries a leadership transfer, for up to two seconds.
+   * new ones are refused. Then a leader tries a leadership transfer. All that can take ten seconds
+   * or more.
    */
   readonly stop: () => Promise<void>;
   /** Stops the server at once, as a crash would, even during `stop`. */
