@@ -147,7 +147,7 @@ function twoSpellings<State, Input, Output>(
   const changed = objects.filter(({ history }) => history.some((it) => mayChange(model, it)));
   const texts = new Set(changed.map(({ partition }) => String(partition)));
   // Whoever writes both "aB" and "Ab" tells keys apart by case, as with short random names.
-  const heedsCase = new Set(texts.values().map((it) => it.toLowerCase())).size < texts.size;
+  const heedsCase = new Set([...texts].map((it) => it.toLowerCase())).size < texts.size;
   const formOf = (key: unknown): string =>
     heedsCase ? plainKey(key) : plainKey(key).toLowerCase();
   const written = new Map(keysWith(true).map((key) => [formOf(key), key]));
