@@ -143,8 +143,10 @@ export function* backlog(fault: FaultContext): Script {
 /** Waits a while for a leader other than `former`, and returns it just after its election. */
 function* nextLeader({ stage, site }: FaultContext, former: Computer): Script<Computer> {
   const most = 2000 + stage.injector.patienceMs;
-  for (let left = most; left > 0 && site.leader === former; left--) yield* stage.suffer(1);
-  return site.leader ?? former;
+  // There is no leader for a while if `former` steps down first.
+  const latest = (): Computer => site.leader ?? former;
+  for (let left = most; left > 0 && latest() === former; left--) yield* stage.suffer(1);
+  return latest();
 }
 
 /** A server dies in the middle of a broadcast: its last messages may reach just one of `peers`. */
@@ -190,7 +192,9 @@ function* loseInChange(fault: FaultContext): Script {
     stage.injector.begin(cut);
     lost = yield* nextLeader(fault, leader);
     const peers = site.computers.filter((it) => it !== leader && it !== lost);
-    yield* lastWords({ ...fault, target: lost }, peers);
+    // Its last messages mostly reach the learner, which may then be the only one to lead.
+    const learner = peers.filter((it) => added.includes(it));
+    yield* lastWords({ ...fault, target: lost }, [...peers, ...learner, ...learner, ...learner]);
   }
   stage.trace(`${lost.id} is lost for good`, "servers lost in a change");
   lost.holds++;
