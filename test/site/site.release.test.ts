@@ -23,8 +23,15 @@ function read(path: string): string | null {
   return texts.get(path) ?? null;
 }
 
+const lockTime = (): number => statSync(join(ROOT, "docs/site/package-lock.json")).mtimeMs;
+const lockTimeBefore = lockTime();
+
 beforeAll(() => {
   execFileSync(process.execPath, ["docs/site/build.ts"], { cwd: ROOT, stdio: "pipe" });
+});
+
+it("the build does not write its lock file, which would make a release check void", () => {
+  expect(lockTime()).toBe(lockTimeBefore);
 });
 
 describe("the pages of the site", () => {

@@ -64,7 +64,8 @@ export class Summary implements Reporter {
     this.#planned = files.length - earlier;
     this.#progress = setInterval(() => {
       const failed = this.#ended.filter((it) => !it.ok()).length;
-      console.log(`... ${this.#ended.length} of ${this.#planned} files, ${failed} failed`);
+      const flaw = this.#passes?.hasTreeChanged ? ", but the tree has changed" : "";
+      console.log(`... ${this.#ended.length} of ${this.#planned} files, ${failed} failed${flaw}`);
     }, PROGRESS_SECONDS * 1000).unref();
   }
 
