@@ -242,8 +242,10 @@ describe("a machine", () => {
 test("large commands are compacted by their size, and not by their number", async () => {
   const server = await single(counter, { snapshots: { maxLogChars: 1_000_000 } });
   for (let i = 0; i < 100; i++) await server.propose("x".repeat(100_000));
-  const { snapshotIndex, lastIndex } = server.status();
-  expect(lastIndex - snapshotIndex).toBeLessThan(30);
+  const kept = (): number => server.status().lastIndex - server.status().snapshotIndex;
+  // Commands go on while a snapshot is being stored.
+  await until(() => kept() < 30);
+  expect(kept()).toBeLessThan(30);
 });
 
 describe("names", () => {
