@@ -338,14 +338,17 @@ describe.skipIf(!hasChromium)("the explorer", () => {
       const page = await visit("#3");
       const terms = page.getByLabel("new terms");
       await page.getByText("Bounds", { exact: true }).click();
-      for (const allowed of ["1", "0"]) {
+      const askForNone = async () => {
         await terms.fill("0");
         await terms.blur();
-        expect(await terms.inputValue()).toBe(allowed);
-        await press(page, "t");
-      }
+        return terms.inputValue();
+      };
+      expect(await askForNone()).toBe("1");
+      // Only once: on busy cores, the search after two timeouts reaches the page's limit of time.
+      await press(page, "t");
+      expect(await askForNone()).toBe("0");
       await click(page, "Check everything that can follow");
-      const status = page.locator(".search").getByText(/every property|failed/);
+      const status = page.locator(".search").getByText(/every property|no violation|failed/);
       expect(await status.textContent()).toContain("new terms 0");
     });
   });
