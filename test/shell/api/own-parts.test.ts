@@ -1,6 +1,7 @@
 /** A server starts only on a storage and a transport that together give it every protection. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { Context, Effect, Layer } from "effect";
 import { expect, it } from "vitest";
 import { initialDurable } from "../../../kernel/index.ts";
@@ -85,6 +86,8 @@ it("on a LocalNetwork, a server with a new storage under an old name loses no co
   await first[0]!.ready();
   await first[0]!.session().propose("5");
   await Promise.all(first.map((it) => it.crash()));
+  // The last messages of the leader arrive in the next turn, and must find no new server.
+  await setImmediate();
 
   disks.set("n2", shell.memoryStorage(founding));
   const [empty, behind] = [await start("n2"), await start("n3")];
