@@ -1,5 +1,7 @@
-/** The keys and values of a state: a copy-on-write B+ tree of packed texts, and their size. */
+/** The keys and values of a state: a copy-on-write B+ tree of packed texts, and their totals. */
+import { crc32 } from "node:zlib";
 import sorted from "sorted-btree";
+import { hashOfAtom, hashOfText, mix } from "../../state-machine/seals/hashes.ts";
 import { BYTES_PER_KEY, sizeOfPacked } from "./data-size.ts";
 import { packed, packedKey, unpacked, unpackedKey } from "./packed-text.ts";
 
@@ -23,6 +25,8 @@ export interface Items {
   readonly bytes: number;
   /** The most bytes that they take in the snapshot of a cluster. */
   readonly snapshotBytes: number;
+  /** 32 bits that depend on every key, value and revision, and not on the order of the writes. */
+  readonly checksum: number;
   get(key: string): Item | undefined;
   infoOf(key: string): ItemInfo | undefined;
   /** All from `first` on, in the order of their keys. */
@@ -35,6 +39,8 @@ export interface Items {
 interface Stored extends ItemInfo {
   /** The packed value. */
   readonly text: string;
+  /** What this item adds to the checksum. */
+  readonly hash: number;
 }
 
 type Tree = InstanceType<typeof sorted.default<string, Stored>>;
@@ -46,19 +52,26 @@ const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 const itemOf = ({ text, revision }: Stored): Item => ({ value: unpacked(text), revision });
 
+/** Servers compare and store the checksum, so a change here needs a new scheme in `digest.ts`. */
+function hashOf(key: string, text: string, revision: number): number {
+  return mix(hashOfText(hashOfAtom(revision), key), crc32(text) | 0);
+}
+
 export function noItems(): Items {
-  return new PackedItems(new sorted.default([], compare), 0, 0);
+  return new PackedItems(new sorted.default([], compare), 0, 0, 0);
 }
 
 class PackedItems implements Items {
   readonly tree: Tree;
   bytes: number;
   snapshotBytes: number;
+  checksum: number;
 
-  constructor(tree: Tree, bytes: number, snapshotBytes: number) {
+  constructor(tree: Tree, bytes: number, snapshotBytes: number, checksum: number) {
     this.tree = tree;
     this.bytes = bytes;
     this.snapshotBytes = snapshotBytes;
+    this.checksum = checksum;
   }
 
   get size(): number {
@@ -85,13 +98,14 @@ class PackedItems implements Items {
   }
 
   clone(): Items {
-    return new PackedItems(this.tree.clone(), this.bytes, this.snapshotBytes);
+    return new PackedItems(this.tree.clone(), this.bytes, this.snapshotBytes, this.checksum);
   }
 
   set(given: string, { value, revision }: Item): boolean {
     const key = packedKey(given);
     const text = packed(value);
-    const stored = { text, revision, bytes: sizeOfPacked(key, text) };
+    const hash = hashOf(key, text, revision);
+    const stored = { text, revision, bytes: sizeOfPacked(key, text), hash };
     this.#count(key, this.tree.get(key), -1);
     this.#count(key, stored, 1);
     return this.tree.set(key, stored);
@@ -110,5 +124,6 @@ class PackedItems implements Items {
     this.bytes += sign * stored.bytes;
     // A snapshot escapes the JSON once more, so a quote takes four bytes.
     this.snapshotBytes += sign * (SNAPSHOT_BYTES_PER_KEY + plain + 3 * ofEscapes);
+    this.checksum = (this.checksum + sign * stored.hash) | 0;
   }
 }

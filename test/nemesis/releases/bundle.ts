@@ -25,24 +25,17 @@ export const LEDGER_BUGS: Readonly<Record<string, Edit>> = {
   ],
 };
 
+/** Overrides options of the service's server, at a place that earlier commits have too. */
+function withOptions(options: string): Edit {
+  return ["service/service.ts", "kernel: { leaseReads", `...{ ${options} }, kernel: { leaseReads`];
+}
+
+const STORED = `require("../${MACHINES}/stored-machine.ts").storedMachine(options.dataDir)`;
+
 /** Puts the service on the machine of `stored-machine.ts`, which has its own digests. */
-const ON_DISK: Edit = [
-  "service/service.ts",
-  "digest: (state) => snapshotParts(stateMachine, state),",
-  `...{ stateMachine: require("../${MACHINES}/stored-machine.ts").storedMachine(options.dataDir) },`,
-];
-
-const FREQUENT_SNAPSHOTS: Edit = [
-  "service/service.ts",
-  "kernel: { leaseReads",
-  "snapshots: { every: 100, trailing: 20, expansion: 0 }, kernel: { leaseReads",
-];
-
-const NO_DIGESTS: Edit = [
-  "service/service.ts",
-  "digest: (state) => snapshotParts(stateMachine, state),",
-  "digest: false,",
-];
+const ON_DISK = withOptions(`stateMachine: ${STORED}, digest: undefined`);
+const FREQUENT_SNAPSHOTS = withOptions("snapshots: { every: 100, trailing: 20, expansion: 0 }");
+const NO_DIGESTS = withOptions("digest: false");
 
 /**
  * These bugs test the nemesis's own check of payments. An alarm of the servers' digests would end
