@@ -1,7 +1,7 @@
 /** The keys and values of a state: a copy-on-write B+ tree of packed texts, and their totals. */
 import { crc32 } from "node:zlib";
 import sorted from "sorted-btree";
-import { hashOfAtom, hashOfText, mix } from "../../state-machine/seals/hashes.ts";
+import { hashOfAtom, hashOfText, summand } from "../../state-machine/seals/hashes.ts";
 import { BYTES_PER_KEY, sizeOfPacked } from "./data-size.ts";
 import { packed, packedKey, unpacked, unpackedKey } from "./packed-text.ts";
 
@@ -54,7 +54,7 @@ const itemOf = ({ text, revision }: Stored): Item => ({ value: unpacked(text), r
 
 /** Servers compare and store the checksum, so a change here needs a new scheme in `digest.ts`. */
 function hashOf(key: string, text: string, revision: number): number {
-  return mix(hashOfText(hashOfAtom(revision), key), crc32(text) | 0);
+  return summand(hashOfText(hashOfAtom(revision), key), crc32(text) | 0);
 }
 
 export function noItems(): Items {

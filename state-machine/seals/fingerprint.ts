@@ -2,7 +2,7 @@
  * Hashes a state that the default snapshot keeps. The order of a list counts. The order of the keys
  * of an object, a Map or a Set does not, nor whether equal parts are one object or two.
  */
-import { hashOfAtom, hashOfText, mix } from "./hashes.ts";
+import { hashOfAtom, hashOfText, mix, summand } from "./hashes.ts";
 
 /** Work in slices. It yields after each, about once in a millisecond. */
 export type Steps<T> = Generator<void, T>;
@@ -79,7 +79,7 @@ class Frame {
   add(hash: number): void {
     if (this.kind === LIST) this.sum = mix(this.sum, hash);
     else if (this.kind === MAP && this.position % 2 === 1) this.key = hash;
-    else this.sum = (this.sum + mix(this.kind === SET ? 0 : this.key, hash)) | 0;
+    else this.sum = (this.sum + summand(this.kind === SET ? 0 : this.key, hash)) | 0;
   }
 }
 
@@ -110,7 +110,7 @@ function hashOfRow(row: object, meter: Meter): number | undefined {
       rowNames[count] = name;
       rowKeys[count] = hashOfText(1, name);
     }
-    if (part !== undefined) sum = (sum + mix(rowKeys[count] as number, hashOfAtom(part))) | 0;
+    if (part !== undefined) sum = (sum + summand(rowKeys[count] as number, hashOfAtom(part))) | 0;
     values += costOf(part);
     count++;
   }
@@ -206,7 +206,7 @@ function* sumOfGraph(root: object, names: readonly string[], meter: Meter): Step
   const hashes = new Set([yield* second.sumOf(root, names)]);
   for (const part of flat.keys()) hashes.add(yield* second.sumOf(part));
   let sum = 0;
-  for (const hash of hashes) sum = (sum + mix(0, hash)) | 0;
+  for (const hash of hashes) sum = (sum + summand(0, hash)) | 0;
   return sum;
 }
 

@@ -8,6 +8,14 @@ export function mix(hash: number, value: number): number {
   return sum ^ (sum >>> 13);
 }
 
+/**
+ * The hash of a pair that is added to a sum. After only one `mix`, another value shifts the sum by
+ * one of few amounts, whatever the key, so that two keys could swap their values unnoticed.
+ */
+export function summand(key: number, value: number): number {
+  return mix(mix(key, value), 0);
+}
+
 /** Continues `hash`. A text gives the same result whole or in parts. */
 export function hashOfText(hash: number, text: string): number {
   let sum = hash;

@@ -121,9 +121,9 @@ function byValues<S>(initial: unknown, ownState: (state: S) => unknown): Way<S> 
       const named = [...new Set([...Object.keys(first), ...(fits(others) ? others : [])])];
       const { fields, sum } = yield* fingerprintOf(ownState(state), named, meter);
       // Only what has changed counts, so that a release may add to `initial`.
-      if (rowsSum !== undefined) return { way: "changes", sum: (sum - rowsSum) | 0, fields };
+      if (rowsSum !== undefined) return { way: "changes 2", sum: (sum - rowsSum) | 0, fields };
       // A field that an old snapshot lacks is harmless as long as nobody has changed it.
-      return { way: "values", sum, fields: { ...first, ...fields } };
+      return { way: "values 2", sum, fields: { ...first, ...fields } };
     },
   };
 }

@@ -113,3 +113,29 @@ it("a server rests a hundred times as long as a print takes, but not for one sta
   };
   expect([1, 900, 1, 300, 300].map(restAfter)).toEqual([1000, 1000, 1000, 1000, 30_000]);
 });
+
+it("hardly any two keys can swap their values unnoticed", () => {
+  const sumOf = (key: number, value: boolean) => printOf({ [`k${key}`]: value }).sum;
+  const shifts = Array.from(
+    { length: 10_000 },
+    (_, at) => (sumOf(at, true) - sumOf(at, false)) | 0,
+  );
+  // Two keys with the same shift could. By chance, one hash in a hundred has such a pair here.
+  expect(new Set(shifts).size).toBeGreaterThan(shifts.length - 3);
+});
+
+it("a way keeps its sums, because servers store them and compare them across releases", () => {
+  const state = {
+    rows: new Map([["a", { at: new Date(0), tags: new Set([1.5, "é"]) }]]),
+    ring: ring("a"),
+  };
+  const machine = {
+    initial: {},
+    apply: expect.unreachable,
+    snapshot: defaultSnapshot,
+    restore: defaultRestore,
+  };
+  const { way, sum } = finished(sealerOf(machine as never).print({ state }, new Meter(), ""));
+  const { sum: ofTree } = printOf(state.rows);
+  expect([way, sum, ofTree]).toEqual(["values 2", -2011152496, 34991639]);
+});
