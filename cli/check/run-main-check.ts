@@ -9,8 +9,8 @@ import {
 import type { Certificate } from "../../model-checker/unbounded/certificate-format.ts";
 import type { Conclusion } from "../common/conclusion.ts";
 import { EXIT } from "../common/exit-codes.ts";
-import { optimizeForShortRun } from "../common/short-run.ts";
 import type { Paint } from "../common/terminal.ts";
+import { optimizeForShortRun } from "../common/v8-flags.ts";
 import type { Settings } from "./kernel-settings.ts";
 import { mainLines } from "./main-report.ts";
 import { OverlappingSearches } from "./overlapping-searches.ts";

@@ -12,6 +12,7 @@ import { successorOf } from "../../shell/driver/successors.ts";
 import { diagnose } from "../../shell/storage/errors.ts";
 import { EXIT } from "../common/exit-codes.ts";
 import { onInterruption } from "../common/interrupt.ts";
+import { keepRequestsYoung } from "../common/v8-flags.ts";
 import type { ServeSettings } from "./serve-settings.ts";
 import { onHangUp } from "./sighup.ts";
 
@@ -20,6 +21,7 @@ import { onHangUp } from "./sighup.ts";
  * which tells a failure from the rest.
  */
 export async function runServer(settings: ServeSettings, logger: Logger): Promise<number> {
+  keepRequestsYoung();
   const { options } = settings;
   const log = logFunctionOf(options.id, logger);
   const interruption = onInterruption();

@@ -8,7 +8,7 @@ export async function start(args: readonly string[]): Promise<void> {
     if (!attachToSupervisor()) return (await import("./supervise.ts")).supervise(args);
   }
   if (args[0] === "audit" || (args[0] === "tla" && args[1] === "check"))
-    (await import("../common/short-run.ts")).leaveWebAssemblyUnoptimized();
+    (await import("../common/v8-flags.ts")).leaveWebAssemblyUnoptimized();
   return (await import("../run.ts")).main(args);
 }
 

@@ -12,7 +12,7 @@ import { until } from "./until.ts";
 const FLAGS = manifest.scripts["test:release"].split("vitest run ")[1]!.replaceAll('"', "");
 const TOOLS = ["covering", "folders", "passes", "seed", "setup", "summary", "working-tree"];
 const COPIED = [
-  ...["package.json", "vitest.config.ts", "cli/common/short-run.ts", "lib/tables"],
+  ...["package.json", "vitest.config.ts", "cli/common/v8-flags.ts", "lib/tables"],
   ...TOOLS.map((name) => `test/tools/${name}.ts`),
 ];
 

@@ -1,10 +1,13 @@
-/** Settings of V8 for a run of seconds through much code, where optimizing takes a fifth of it. */
+/** Settings of V8 for the processes of the command line. A library must leave them to its user. */
 import { setFlagsFromString } from "node:v8";
 
 /** The flags are measured on V8 14 (Node 26). Later versions may lack them. */
 const HAS_FLAGS = process.versions.v8.startsWith("14.");
 
-/** The costly compiler starts later and inlines less, and the cheap one does the rest. */
+/**
+ * For a run of seconds through much code, where optimizing takes a fifth of it. The costly compiler
+ * starts later and inlines less, and the cheap one does the rest.
+ */
 export const SHORT_RUN_FLAGS: readonly string[] = HAS_FLAGS
   ? ["--invocation-count-for-turbofan=30000", "--max-inlined-bytecode-size-cumulative=200"]
   : [];
@@ -20,4 +23,12 @@ export function optimizeForShortRun(): void {
  */
 export function leaveWebAssemblyUnoptimized(): void {
   if (HAS_FLAGS) setFlagsFromString("--no-wasm-tier-up --no-wasm-dynamic-tiering");
+}
+
+/**
+ * For a server. If a burst of requests outlives one collection, V8 makes the objects of all later
+ * requests in the old heap, where they keep others alive. That can cost a third of the writes.
+ */
+export function keepRequestsYoung(): void {
+  if (HAS_FLAGS) setFlagsFromString("--no-allocation-site-pretenuring");
 }
