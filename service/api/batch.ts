@@ -73,7 +73,7 @@ export function batch(context: ApiContext, request: ApiRequest): Answer<Results>
       });
     }
   });
-  const whenReady = Effect.andThen(dataLimit.ready(server), answered);
+  const whenReady = dataLimit.whenReady(server, answered);
   return Effect.map(whenReady, (all) => ({ results: all.map((it) => resultOf(context, it)) }));
 }
 

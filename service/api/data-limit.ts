@@ -51,6 +51,8 @@ const idempotencyKeyOf = ({ session }: Proposal): string | undefined =>
 class Write {
   readonly proposal: Proposal;
   readonly mostSize: number;
+  /** Its position among the writes under way. */
+  at = -1;
   #size: number | undefined;
 
   constructor(proposal: Proposal) {
@@ -117,8 +119,11 @@ export class DataLimit {
   readonly #given: number | undefined;
   readonly #inHeap: number;
   readonly #logRarely: ReturnType<typeof throttled>;
-  /** These count too. Otherwise many clients could all take the last room. */
-  readonly #underWay = new Set<Write>();
+  /**
+   * These count too. Otherwise many clients could all take the last room. The outgrown tables of a
+   * `Set` would keep ended writes alive until a full collection.
+   */
+  readonly #underWay: Write[] = [];
   /** At least what they add to the data. */
   #bytesUnderWay = 0;
   /** Made only near the limit, and kept until the state changes or a write ends. */
@@ -139,24 +144,26 @@ export class DataLimit {
     return { bytes: bytesIn(state), maxBytes: this.#maxBytesAt(state) };
   }
 
-  /** `ready` and `submit` for a single write. */
+  /** `submit` for a single write, once the server is ready. */
   propose(server: Server, proposal: Proposal): Effect.Effect<Response, Problem | RequestError> {
     const submitted = effectOf<Response, Problem | RequestError>(
       (answer) => void this.submit(server, proposal, answer),
     );
-    return Effect.andThen(this.ready(server), submitted);
+    return this.whenReady(server, submitted);
   }
 
-  /** Call this before `submit`. A new leader knows its data only once it has applied its log. */
-  ready(server: Server): Effect.Effect<void, Problem> {
-    return Effect.suspend(() => {
+  /** Runs what calls `submit`. A new leader knows its data only once it has applied its log. */
+  whenReady<A, E>(server: Server, submits: Effect.Effect<A, E>): Effect.Effect<A, E | Problem> {
+    return Effect.suspend((): Effect.Effect<A, E | Problem> => {
       const { role, term } = server.route();
-      if (role !== "leader" || term === this.#currentIn) return Effect.void;
-      return Effect.mapBoth(effectOf(server.read), {
+      if (role !== "leader" || term === this.#currentIn) return submits;
+      return Effect.matchEffect(effectOf(server.read), {
         onSuccess: () => {
           this.#currentIn = term;
+          return submits;
         },
-        onFailure: ({ message }) => new Problem({ code: "not-leader", detail: message }),
+        onFailure: ({ message }) =>
+          Effect.fail(new Problem({ code: "not-leader", detail: message })),
       });
     });
   }
@@ -166,15 +173,21 @@ export class DataLimit {
     const write = new Write(proposal);
     const refusal = this.#refusalOf(server, write);
     if (refusal !== null) return answer({ error: refusal });
-    this.#underWay.add(write);
+    write.at = this.#underWay.push(write) - 1;
     this.#bytesUnderWay += write.mostSize;
     this.#forecast?.add(write);
     server.propose(proposal.text)((outcome) => {
-      this.#underWay.delete(write);
-      this.#bytesUnderWay -= write.mostSize;
-      this.#forecast = null;
+      this.#forget(write);
       answer(outcome);
     });
+  }
+
+  #forget(write: Write): void {
+    const last = this.#underWay.pop() as Write;
+    if (last !== write) this.#underWay[write.at] = last;
+    last.at = write.at;
+    this.#bytesUnderWay -= write.mostSize;
+    this.#forecast = null;
   }
 
   /** However large its heap is, a server whose snapshots fail would fill it with its log. */

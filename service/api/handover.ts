@@ -1,16 +1,14 @@
 /** Requests on keys wait for the next leader, so that a deploy fails none. */
 
-import * as Cause from "effect/Cause";
 import * as Effect from "effect/Effect";
-import * as Exit from "effect/Exit";
-import * as Option from "effect/Option";
 import { effectOf } from "../../shell/api/effect-server.ts";
+import { wait } from "../../shell/base/clock.ts";
 import type { RequestError } from "../../shell/base/errors.ts";
 import { NotLeader, Refused } from "../../shell/base/errors.ts";
 import { nameOf } from "../../shell/base/names.ts";
 import type { Route } from "../../shell/base/status.ts";
-import type { Task } from "../../shell/base/task.ts";
-import { acrossHandover } from "../../shell/calls/handover.ts";
+import { hasNewLeader } from "../../shell/calls/call.ts";
+import { handoverPause } from "../../shell/calls/handover.ts";
 import { type Result, type Results, resultOf } from "./batch.ts";
 import type { Answer, ApiContext, ApiRequest } from "./handler.ts";
 import { operations } from "./operations.ts";
@@ -25,11 +23,7 @@ const CAUSES = new Map<string, RequestError>([
 /** The leader did not get the request. If it still leads, the client should soon hear where. */
 export class Unreached extends Problem {}
 
-function causeOf(
-  failure: Cause.Cause<Problem | RequestError>,
-  { leaderId }: Route,
-): RequestError | null {
-  const error = Option.getOrNull(Cause.findErrorOption(failure));
+function causeOf(error: Problem | RequestError, { leaderId }: Route): RequestError | null {
   if (error instanceof Unreached) return new NotLeader({ leaderId: nameOf(leaderId) });
   return error instanceof Problem ? (CAUSES.get(error.code) ?? null) : error;
 }
@@ -45,15 +39,20 @@ export function writeAcrossLeaderChange<A>(
   request: ApiRequest,
   attempt: (route: Route) => Answer<A>,
 ): Answer<A> {
-  const task =
-    (route: Route): Task<A, Cause.Cause<Problem | RequestError>> =>
-    (answer) =>
-      Effect.runCallback(attempt(route), {
-        onExit: (exit) =>
-          answer(Exit.isSuccess(exit) ? { value: exit.value } : { error: exit.cause }),
-      });
-  const call = acrossHandover(context.server, patienceOf(context, request), task, causeOf);
-  return Effect.catch(effectOf(call), Effect.failCause);
+  const { server } = context;
+  const attemptsWithin = (leftMs: number): Answer<A> => {
+    const route = server.route();
+    return Effect.catch(attempt(route), (error) => {
+      const cause = causeOf(error, route);
+      const ms = cause && handoverPause(server, route, cause, leftMs);
+      if (ms === null) return Effect.fail(error);
+      const paused = effectOf<number, never>((answer) =>
+        wait(server.clock, ms, hasNewLeader(server, route), (value) => answer({ value })),
+      );
+      return Effect.flatMap(paused, (waitedMs) => attemptsWithin(leftMs - waitedMs));
+    });
+  };
+  return Effect.suspend(() => attemptsWithin(patienceOf(context, request)));
 }
 
 /** Repeats only the commands of a batch that were refused: the others may have taken effect. */

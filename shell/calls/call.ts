@@ -107,7 +107,7 @@ export function repeated<A, E = RequestError>(
 }
 
 /** Another attempt may go otherwise than that on the route `before`. */
-function hasNewLeader({ route, routeNews }: CallHost, before: Route): Condition {
+export function hasNewLeader({ route, routeNews }: CallHost, before: Route): Condition {
   const holds = (): boolean => {
     const { role, leaderId, term } = route();
     if (role === "stopped") return before.role !== "stopped";

@@ -22,55 +22,47 @@ function isHandover(error: RequestError, before: Route, now: Route): boolean {
 }
 
 /**
- * Has `call` try again if its attempt has failed with `error` because leadership changes hands. Its
- * pauses take `ms` in all. Returns false if no attempt may follow.
+ * The longest pause before another attempt, if one that began at `before` has failed with `error`
+ * because leadership changes hands. Null if no attempt may follow.
  */
+export function handoverPause(
+  host: CallHost,
+  before: Route,
+  error: RequestError,
+  leftMs: number,
+): number | null {
+  const now = host.route();
+  const facts = {
+    isInDoubt: false,
+    isIdempotent: false,
+    hasTime: leftMs >= 1 && isHandover(error, before, now),
+    isRemoved: now.removedAt !== null,
+  };
+  const { action } = afterAttempt(facts, endingOf(error));
+  return action === "retry" ? Math.min(leftMs, RETRY_MS) : null;
+}
+
+/** Has `call` try again, or returns false. Its pauses take `ms` in all. */
 export function retriesHandover<A, E>(
   host: CallHost,
   call: Call<A, E>,
   error: RequestError,
   ms: number,
 ): boolean {
-  const now = host.route();
-  const leftMs = ms - call.waitedMs;
-  const hasTime = leftMs >= 1 && isHandover(error, call.route, now);
-  const facts = {
-    isInDoubt: false,
-    isIdempotent: false,
-    hasTime,
-    isRemoved: now.removedAt !== null,
-  };
-  if (afterAttempt(facts, endingOf(error)).action !== "retry") return false;
-  call.retry(Math.min(leftMs, RETRY_MS));
-  return true;
-}
-
-/**
- * Repeats `attempt` while leadership changes hands, with pauses of `ms` in all. `causeOf` gives the
- * server's error that a failure stands for, if any.
- */
-export function acrossHandover<A, E>(
-  host: CallHost,
-  ms: number,
-  attempt: (route: Route) => Task<A, E>,
-  causeOf: (error: E, route: Route) => RequestError | null,
-): Task<A, E> {
-  const policy: Policy<A, E> = (call) =>
-    call.await(attempt(call.route), (result) => {
-      const cause = "error" in result ? causeOf(result.error, call.route) : null;
-      if (cause === null || !retriesHandover(host, call, cause, ms)) call.end(result);
-    });
-  return repeated(host, () => policy);
+  const pause = handoverPause(host, call.route, error, ms - call.waitedMs);
+  if (pause !== null) call.retry(pause);
+  return pause !== null;
 }
 
 /** A linearizable read. Unlike a write, it may also be repeated if its leader was lost. */
 export function readAcrossHandover<S>(host: CallHost, ms: number, read: Task<S>): Task<S> {
-  return acrossHandover(
-    host,
-    ms,
-    () => read,
-    (error) => (isOrphaned(error) ? NO_LEADER : error),
-  );
+  const policy: Policy<S> = (call) =>
+    call.await(read, (result) => {
+      if (!("error" in result)) return call.end(result);
+      const cause = isOrphaned(result.error) ? NO_LEADER : result.error;
+      if (!retriesHandover(host, call, cause, ms)) call.end(result);
+    });
+  return repeated(host, () => policy);
 }
 
 function isOrphaned(error: RequestError): boolean {
