@@ -4,7 +4,6 @@ import { Agent, type IncomingMessage, request } from "node:http";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
-import { pathToFileURL } from "node:url";
 import { txnCall } from "../shell/etcd.ts";
 import { runGrpcLoad } from "../shell/grpc.ts";
 import { type Point, type Run, runLoad } from "../shell/load.ts";
@@ -13,7 +12,7 @@ import { KEY_DIGITS, leaderOf, type System, until, VALUE } from "../shell/system
 import { closedLoop } from "./closed-loop.ts";
 import { type Delays, diskOf, slowLinks } from "./delays.ts";
 
-/** A run for an embedded server. */
+/** A run for an embedded server or a client. */
 export interface Order extends Run {
   /** Calls a second, at random times. Then `inFlight` does not count. */
   readonly rate?: number;
@@ -27,6 +26,8 @@ export interface Order extends Run {
   /** It first grows its state to `keys`. */
   readonly fills?: boolean;
   readonly takesSnapshot?: boolean;
+  /** For `client.ts`: a session for each put in flight, and not the default options. */
+  readonly sessionForEach?: boolean;
 }
 
 export interface Contender {
@@ -48,6 +49,19 @@ export interface Embedded extends Contender {
 
 const SERVERS = [0, 1, 2];
 
+/** A process that answers each line of JSON with one. */
+function obeying(name: string, program: string, words: readonly string[], env: NodeJS.ProcessEnv) {
+  const child = start(program, words, { env, stdio: ["pipe", "pipe", "inherit"] });
+  child.once("close", (code) => code && giveUp(`${name} ended with code ${code}`));
+  const lines = createInterface({ input: child.stdout as NodeJS.ReadableStream });
+  const answers = lines[Symbol.asyncIterator]();
+  const ask = async (run: Order | null) => {
+    child.stdin?.write(`${JSON.stringify(run)}\n`);
+    return JSON.parse(`${(await answers.next()).value}`);
+  };
+  return { pid: child.pid as number, ask };
+}
+
 /** Three processes of `command`, which answer as `embedded-server.ts` does. */
 export function embedded(
   name: string,
@@ -61,18 +75,8 @@ export function embedded(
   const servers = SERVERS.map((at) => {
     const directory = join(place, `${port}-${at}`);
     mkdirSync(directory);
-    const child = start(program, [...words, `${at}`, `${port}`, directory], {
-      env: { ...env, ...variables, DIAL_PORT },
-      stdio: ["pipe", "pipe", "inherit"],
-    });
-    child.once("close", (code) => code && giveUp(`${name}: server ${at} ended with code ${code}`));
-    const lines = createInterface({ input: child.stdout as NodeJS.ReadableStream });
-    const answers = lines[Symbol.asyncIterator]();
-    const ask = async (run: Order | null) => {
-      child.stdin?.write(`${JSON.stringify(run)}\n`);
-      return JSON.parse(`${(await answers.next()).value}`);
-    };
-    return { pid: child.pid as number, ask };
+    const own = [...words, `${at}`, `${port}`, directory];
+    return obeying(`${name}: server ${at}`, program, own, { ...env, ...variables, DIAL_PORT });
   });
   const leader = async () => {
     for (const server of servers) if (await server.ask(null)) return server;
@@ -173,17 +177,14 @@ async function postBatch(url: string, agent: Agent, keys: readonly number[]): Pr
   }
 }
 
-/** The `quorate/client` of the checkout `root`, with a session for each put in flight. */
+/** Starts the `quorate/client` of the checkout `root`. */
+export function clientOf(root: string, endpoints: readonly string[]): Contender["load"] {
+  const words = [join(import.meta.dirname, "client.ts"), root, ...endpoints];
+  return obeying(`the client of ${root}`, process.execPath, words, process.env).ask;
+}
+
+/** Puts through that client, with a session for each one in flight. */
 export function clientPuts(name: string, system: System, root: string): Contender {
-  return atLeader(name, system, async (_, run) => {
-    const { makePromiseClient }: typeof import("../../service/client/index.ts") = await import(
-      pathToFileURL(join(root, "dist/service/client/index.js")).href
-    );
-    const client = makePromiseClient({ endpoints: system.urls, maxSessions: run.inFlight });
-    const put = () => client.put(keyText(anyKey(run.keys)), VALUE);
-    // It finds the leader, and opens its sessions and connections.
-    await put();
-    await Promise.all(Array.from({ length: run.inFlight }, put));
-    return closedLoop(run, put).finally(client.close);
-  });
+  const load = clientOf(root, system.urls);
+  return atLeader(name, system, (_, run) => load({ ...run, sessionForEach: true }));
 }

@@ -1,10 +1,8 @@
 /** The key-value service with delays between its servers, and a client with default options. */
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
-import { atCleanUp, giveUp, start } from "../shell/process.ts";
-import { ask, until, VALUE } from "../shell/system.ts";
-import { closedLoop } from "./closed-loop.ts";
-import type { Contender } from "./contenders.ts";
+import { giveUp, start } from "../shell/process.ts";
+import { ask, until } from "../shell/system.ts";
+import { type Contender, clientOf } from "./contenders.ts";
 import { type Delays, diskOf, slowLinks } from "./delays.ts";
 
 const READY = { method: "GET", path: "/ready", body: "" };
@@ -37,11 +35,5 @@ export async function distantService(
   for (const url of endpoints) {
     await until(`${url} ready`, 100, async () => (await ask(url, READY))?.status === 200 || null);
   }
-  const { makePromiseClient }: typeof import("../../service/client/index.ts") = await import(
-    pathToFileURL(join(root, "dist/service/client/index.js")).href
-  );
-  const client = makePromiseClient({ endpoints });
-  atCleanUp(client.close);
-  const put = (keys: number) => client.put(`${Math.floor(Math.random() * keys)}`, VALUE);
-  return { name, pids: () => pids, load: (run) => closedLoop(run, () => put(run.keys)) };
+  return { name, pids: () => pids, load: clientOf(root, endpoints) };
 }
