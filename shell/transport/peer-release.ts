@@ -17,6 +17,12 @@ export const OLDEST_PEER = "0.10.0";
 const BOTH_WAYS =
   "stop all servers and upgrade them together, " + `or first upgrade each to ${OLDEST_PEER}`;
 
+/** A later release has a higher rank. `localeCompare` would be slow, and each heartbeat asks. */
+function rankOf(release: string): number {
+  const [major = 0, minor = 0, patch = 0] = (release.match(/\d+/g) ?? []).map(Number);
+  return 1e8 * major + 1e4 * minor + patch;
+}
+
 export class PeerReleases {
   /** What the reports of each peer's latest run have shown. */
   readonly #reported = new Map<ServerId, { readonly run: string; readonly isTooOld: boolean }>();
@@ -25,7 +31,7 @@ export class PeerReleases {
   refusalOf(peer: ServerId, greeting: Greeting): string | null {
     const { release, data, identity } = greeting;
     if (release !== undefined) {
-      const isTooOld = release.localeCompare(OLDEST_PEER, "en", { numeric: true }) < 0;
+      const isTooOld = rankOf(release) < rankOf(OLDEST_PEER);
       return isTooOld ? `${peer} runs ${release}, which is too old: ${BOTH_WAYS}` : null;
     }
     if (identity === undefined && greeting.reports)
