@@ -25,7 +25,7 @@ export interface Items {
   readonly bytes: number;
   /** The most bytes that they take in the snapshot of a cluster. */
   readonly snapshotBytes: number;
-  /** 32 bits that depend on every key, value and revision, and not on the order of the writes. */
+  /** 32 bits that depend on every key, value and revision, and on nothing else. */
   readonly checksum: number;
   get(key: string): Item | undefined;
   infoOf(key: string): ItemInfo | undefined;
