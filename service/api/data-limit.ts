@@ -6,8 +6,9 @@
 
 import * as Effect from "effect/Effect";
 import { effectOf } from "../../shell/api/effect-server.ts";
-import type { RequestError } from "../../shell/base/errors.ts";
+import { NotLeader, type RequestError } from "../../shell/base/errors.ts";
 import { type LogFunction, throttled } from "../../shell/base/log.ts";
+import { nameOf } from "../../shell/base/names.ts";
 import { MAX_SNAPSHOT_BYTES } from "../../shell/base/snapshot-source.ts";
 import type { Result } from "../../shell/base/task.ts";
 import { heapLimit, roomForData } from "../../shell/memory/heap-rule.ts";
@@ -22,7 +23,7 @@ import type { Proposal } from "./writes.ts";
 
 type State = ClusterState<KeyValueState>;
 type Response = ClusterResponse<KeyValueResponse>;
-type Server = Pick<PlainServer<State, Response>, "route" | "read" | "stale" | "propose">;
+type Server = Pick<PlainServer<State, Response>, "route" | "read" | "stale" | "propose" | "whyNot">;
 export type Outcome = Result<Response, Problem | RequestError>;
 
 /** The size of the key of `command` if that succeeds. An increment counts as a new counter. */
@@ -106,6 +107,18 @@ class Forecast {
   }
 }
 
+/**
+ * Only a leader knows the data. Another server must not even queue a write, because it may lead by
+ * the time that the write has its turn.
+ */
+function refusalByRole(server: Server): NotLeader | null {
+  const { role, leaderId } = server.route();
+  if (role === "leader") return null;
+  // It refuses each write anyway, and has the better reason.
+  if (role === "stopped" || server.whyNot("serve") !== null) return null;
+  return new NotLeader({ leaderId: nameOf(leaderId) });
+}
+
 /** The size of the data that a server has applied, and its limit. */
 export interface DataUsage {
   readonly bytes: number;
@@ -171,7 +184,7 @@ export class DataLimit {
   /** Proposes or refuses a write. It keeps its room until it ends, even if its client leaves. */
   submit(server: Server, proposal: Proposal, answer: (outcome: Outcome) => void): void {
     const write = new Write(proposal);
-    const refusal = this.#refusalOf(server, write);
+    const refusal = refusalByRole(server) ?? this.#refusalOf(server, write);
     if (refusal !== null) return answer({ error: refusal });
     write.at = this.#underWay.push(write) - 1;
     this.#bytesUnderWay += write.mostSize;
@@ -208,7 +221,7 @@ export class DataLimit {
     if (growth === 0 || bytes + growth <= maxBytes) return null;
     // A retry must get the answer of its first attempt, which may have taken the last room.
     if (this.#forecast.isRetry(write.proposal)) return null;
-    // The data of another server may be old, and that server refuses each write anyway.
+    // It does not serve, so its data may be old.
     if (server.route().role !== "leader") return null;
     const what = `would add ${growth} bytes to ${bytes} bytes of data`;
     const why = `${what}, and the limit is ${maxBytes}${this.#adviceAt(maxBytes)}`;

@@ -1,6 +1,6 @@
 /** Which writes the limit on the data admits, while others are under way. */
 import * as fc from "fast-check";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { DataLimit } from "../../../service/api/data-limit.ts";
 import { serviceMachine } from "../../../service/machine.ts";
 import { bareCommand } from "../../../service/machines/cluster.ts";
@@ -47,6 +47,20 @@ it("a delete frees no room while a put of the same key is under way", () => {
   applyNext(2);
   expect(acceptsPut("bb")).toBe(true);
 });
+
+it.each(["follower", "pre-candidate", "candidate"])(
+  "a %s queues no write, which it would append unchecked if it won an election first",
+  (role) => {
+    const route = () => ({ role, leaderId: null });
+    const propose = vi.fn(() => () => {});
+    const server = { stale: () => machine.initial, route, propose, whyNot: () => null };
+    const answer = vi.fn();
+    const command = { op: "put", key: "a", value: "b" } as const;
+    new DataLimit(1000, () => {}).submit(server as never, { command, text: "" }, answer);
+    expect(propose).not.toHaveBeenCalled();
+    expect(answer.mock.calls).toMatchObject([[{ error: { _tag: "NotLeader" } }]]);
+  },
+);
 
 const key = fc.constantFrom("a", "b", "€", '"');
 const value = fc.string({ unit: fc.constantFrom("x", "€", "\n"), maxLength: 60, size: "max" });

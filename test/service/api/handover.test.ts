@@ -15,7 +15,8 @@ const commands = ["a", "b", "c", "d"].map((key) => ({ op: "increment", key, by: 
 async function follower(answers: Answer[], next = "n3", parts: Parameters<typeof stub>[0] = {}) {
   const asked: { peer: string; body: unknown }[] = [];
   const status = Effect.map(stub({}).status, (it) => {
-    return { ...it, lastIndex: 1, leaderId: asked.length === 0 ? "n2" : next };
+    const leaderId = asked.length === 0 ? "n2" : next;
+    return { ...it, lastIndex: 1, leaderId, role: leaderId === it.id ? "leader" : it.role };
   });
   const withTerm = Effect.map(status, (it) => ({ ...it, term: it.leaderId === "n2" ? 1 : 2 }));
   const ask = (peer: string, request: unknown): Answer => {
@@ -52,7 +53,8 @@ it.each([
 });
 
 it("a follower that takes over makes the write itself, and names no former leader", async () => {
-  const { put } = await follower([transferring], "n1", { propose: committing().server.propose });
+  const { propose, read } = committing().server;
+  const { put } = await follower([transferring], "n1", { propose, read });
   expect(await put()).toMatchObject({ revision: 1, hint: null });
 });
 
@@ -96,11 +98,12 @@ it.each([
 it("a write is repeated if the term's leader becomes known just after its refusal", async () => {
   let leaderId: string | null = null;
   const status = Effect.map(stub({}).status, (it) => ({ ...it, lastIndex: 1, leaderId }));
-  const propose = () => {
+  // It is the last question before a write is refused.
+  const whyNot = () => {
     leaderId = "n3";
-    return Effect.fail(new NotLeader({ leaderId: null }));
+    return null;
   };
   const answers = [Effect.succeed({ value: written(7) })];
-  const { put } = await follower(answers, "n3", { status, propose });
+  const { put } = await follower(answers, "n3", { status, whyNot });
   expect(await put()).toMatchObject({ revision: 7 });
 });

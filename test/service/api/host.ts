@@ -130,8 +130,18 @@ export async function hostOwn(
   return { ...hosted, close };
 }
 
-/** A stub server, for outcomes that are rare on a real one. */
+/**
+ * A stub server, for outcomes that are rare on a real one. Only a leader is asked to propose, so one
+ * without its own `status` leads, in a term whose log it need not read first.
+ */
 export function stub(parts: Partial<Scripted>): Scripted {
+  const server = followerStub(parts);
+  const leading = { role: "leader", term: 0 } as const;
+  const route = Effect.map(server.status, (it) => ({ ...it, ...leading }));
+  return parts.status ? server : { route, ...server };
+}
+
+function followerStub(parts: Partial<Scripted>): Scripted {
   const machine = clusterMachine(keyValueMachine(), { maxSessions: 100 });
   const never = Effect.never as Effect.Effect<never, RequestError>;
   return {

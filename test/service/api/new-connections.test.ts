@@ -7,7 +7,7 @@ import * as Effect from "effect/Effect";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { FairQueue } from "../../../service/api/fair-queue.ts";
 import { LoadShedder } from "../../../service/api/load-shedder.ts";
-import { committing, type Hosted, host, hostOwn, stub } from "./host.ts";
+import { committing, type Hosted, host, hostOwn } from "./host.ts";
 
 let now = 0;
 beforeEach(() => void vi.spyOn(performance, "now").mockImplementation(() => now));
@@ -72,12 +72,12 @@ it("a burst of more clients than there may be connections evicts none of them", 
 it("a burst that is more than the server can begin waits outside, and is not refused", async () => {
   vi.spyOn(LoadShedder.prototype, "isActive", "get").mockReturnValue(true);
   chargeAccepts();
-  const { propose } = committing().server;
+  const { server } = committing();
   const slowly = (command: string) => {
     now += 1;
-    return propose(command);
+    return server.propose(command);
   };
-  const hosted = await host(stub({ propose: slowly }));
+  const hosted = await host({ ...server, propose: slowly });
   onTestFinished(hosted.close);
   await expectAnswers(hosted, 300);
 });
