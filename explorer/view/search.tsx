@@ -94,7 +94,7 @@ function sentenceOf(status: SearchStatus, limits: string): string {
     case "none":
       return status.isAll
         ? `every property holds in all ${grouped(status.distinct)} reachable states. ${limits}`
-        : `no violation in ${grouped(status.distinct)} states. The search has reached its limit of time or memory.`;
+        : `no violation in ${grouped(status.distinct)} states. Time or memory has run out.`;
     case "found":
       return status.cycleLength === undefined
         ? `${status.lines.length} more steps violate “${titleOf(status.property)}”.`
