@@ -114,7 +114,7 @@ class Forecast {
 function refusalByRole(server: Server): NotLeader | null {
   const { role, leaderId } = server.route();
   if (role === "leader") return null;
-  // It refuses each write anyway, and has the better reason.
+  // Such a server refuses each write itself, with a message that says why it does not serve.
   if (role === "stopped" || server.whyNot("serve") !== null) return null;
   return new NotLeader({ leaderId: nameOf(leaderId) });
 }
@@ -165,7 +165,10 @@ export class DataLimit {
     return this.whenReady(server, submitted);
   }
 
-  /** Runs what calls `submit`. A new leader knows its data only once it has applied its log. */
+  /**
+   * Runs `submits`, an effect that calls `submit`. A new leader first waits until it has applied
+   * its log, because only then does it know its data.
+   */
   whenReady<A, E>(server: Server, submits: Effect.Effect<A, E>): Effect.Effect<A, E | Problem> {
     return Effect.suspend((): Effect.Effect<A, E | Problem> => {
       const { role, term } = server.route();
@@ -221,7 +224,7 @@ export class DataLimit {
     if (growth === 0 || bytes + growth <= maxBytes) return null;
     // A retry must get the answer of its first attempt, which may have taken the last room.
     if (this.#forecast.isRetry(write.proposal)) return null;
-    // It does not serve, so its data may be old.
+    // Any other server that gets here does not serve, and will refuse the write for that reason.
     if (server.route().role !== "leader") return null;
     const what = `would add ${growth} bytes to ${bytes} bytes of data`;
     const why = `${what}, and the limit is ${maxBytes}${this.#adviceAt(maxBytes)}`;

@@ -42,7 +42,10 @@ export function handoverPause(
   return action === "retry" ? Math.min(leftMs, RETRY_MS) : null;
 }
 
-/** Has `call` try again, or returns false. Its pauses take `ms` in all. */
+/**
+ * Has `call` try again if its attempt has failed with `error` because leadership changes hands. Its
+ * pauses take `ms` in all. Returns false if no attempt may follow.
+ */
 export function retriesHandover<A, E>(
   host: CallHost,
   call: Call<A, E>,

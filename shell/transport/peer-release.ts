@@ -17,7 +17,7 @@ export const OLDEST_PEER = "0.10.0";
 const BOTH_WAYS =
   "stop all servers and upgrade them together, " + `or first upgrade each to ${OLDEST_PEER}`;
 
-/** A later release has a higher rank. `localeCompare` would be slow, and each heartbeat asks. */
+/** A later release has a higher rank. This runs at each heartbeat, and `localeCompare` is slow. */
 function rankOf(release: string): number {
   const [major = 0, minor = 0, patch = 0] = (release.match(/\d+/g) ?? []).map(Number);
   return 1e8 * major + 1e4 * minor + patch;
