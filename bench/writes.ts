@@ -16,7 +16,8 @@
  *   --rate N        writes a second in the part `arrivals`, at random times; 500 unless given
  *   --rounds N      4 unless given
  *   --starts N      repeats all with new processes; 1 unless given. Two clusters of the same code
- *                   can differ by a tenth for as long as they run, so a small gap needs several
+ *                   can differ by a tenth for as long as they run, so a small gap needs several.
+ *                   Give an even number: every second time, the other tree starts and goes first
  *   --seconds N     of one round; 2 unless given. Where the machine's speed wavers, many rounds of
  *                   0.25 give steadier ratios. wrk rounds it up to whole seconds. It opens its
  *                   connections anew in each round, so the part `service` takes 5 unless given
@@ -41,7 +42,7 @@
  * And unless it syncs through the C library, it must add FSYNC_US microseconds to each fsync.
  */
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { cpus, loadavg, tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -59,7 +60,7 @@ import {
   residentBytes,
 } from "./shell/process.ts";
 import { startQuorate } from "./shell/quorate.ts";
-import { ready } from "./shell/system.ts";
+import { ready, type System } from "./shell/system.ts";
 import {
   batchedPuts,
   type Contender,
@@ -125,6 +126,15 @@ const warmUpWrites = Number(values["warm-up"]);
 /** The name of the earlier tree in the tables. */
 const EARLIER = existsSync(other) ? `./${basename(resolve(other))}` : other;
 
+/** Whether the earlier tree starts and warms up before this one. The order can favour either. */
+let isSwapped = false;
+
+/** Starts each, and returns them in the given order. */
+function started<T>(...starters: readonly (() => T)[]): readonly T[] {
+  const inOrder = <U>(all: readonly U[]): readonly U[] => (isSwapped ? all.toReversed() : all);
+  return inOrder(inOrder(starters).map((start) => start()));
+}
+
 function orderOf(inFlight: number, seconds: number): Order {
   return { inFlight, seconds, keys: KEYS, ...(inFlight === RANDOM && { rate }) };
 }
@@ -174,6 +184,7 @@ async function warmUp(contenders: readonly Contender[], inFlight: number): Promi
   // At the measured rate, random arrivals would take minutes.
   const hurried = inFlight === RANDOM && { rate: Math.max(rate, 3000) };
   const all = contenders.map((contender) => ({ contender, left: warmUpWrites }));
+  if (isSwapped) all.reverse();
   while (all.some(({ left }) => left > 0)) {
     for (const it of all) {
       const { done } = await it.contender.load({ ...orderOf(inFlight, 1), ...hurried });
@@ -266,10 +277,11 @@ function serverOf(root: string, load: string): readonly string[] {
 
 /** This tree and the earlier one. */
 function both(root: string, load: string, variables = {}, port = 18_431): readonly Embedded[] {
-  return [
-    embedded("quorate", serverOf(REPOSITORY, load), port, delays, { ...variables, ...ourNode }),
-    embedded(EARLIER, serverOf(root, load), port + 10, delays, { ...variables, ...theirNode }),
-  ];
+  const [ours, theirs] = [serverOf(REPOSITORY, load), serverOf(root, load)];
+  return started(
+    () => embedded("quorate", ours, port, delays, { ...variables, ...ourNode }),
+    () => embedded(EARLIER, theirs, port + 10, delays, { ...variables, ...theirNode }),
+  );
 }
 
 function peers(): readonly Embedded[] {
@@ -349,10 +361,12 @@ async function measureState(): Promise<readonly Comparison[]> {
 }
 
 async function measureClient(root: string): Promise<readonly Comparison[]> {
-  const contenders = await Promise.all([
-    distantService("quorate", REPOSITORY, 18_431, delays, ourNode),
-    distantService(EARLIER, root, 18_441, delays, theirNode),
-  ]);
+  const contenders = await Promise.all(
+    started(
+      () => distantService("quorate", REPOSITORY, 18_431, delays, ourNode),
+      () => distantService(EARLIER, root, 18_441, delays, theirNode),
+    ),
+  );
   const rows = await table("service: quorate/client with default options", contenders, [256]);
   return [againstOther("the default client", rows)];
 }
@@ -373,10 +387,10 @@ async function measureReads(root: string): Promise<readonly Comparison[]> {
 
 async function measureService(root: string): Promise<readonly Comparison[]> {
   const place = makeTempDirectory();
-  const earlierPlace = join(place, "earlier");
-  mkdirSync(earlierPlace);
-  const today = startQuorate(place, REPOSITORY, 18_401, ourNode);
-  const earlier = startQuorate(earlierPlace, root, 18_421, theirNode);
+  const [today, earlier] = started(
+    () => startQuorate(makeTempDirectory(), REPOSITORY, 18_401, ourNode),
+    () => startQuorate(makeTempDirectory(), root, 18_421, theirNode),
+  ) as readonly [System, System];
   const etcd = isInstalled("etcd") ? [startEtcd(place)] : [];
   const version = etcd.length > 0 && `${execFileSync("etcd", ["--version"])}`.split("\n")[0];
   console.log(version || "etcd is left out: it is not installed");
@@ -450,10 +464,11 @@ async function measurePortable(): Promise<readonly Comparison[]> {
 
 async function measurePortableBefore(root: string): Promise<readonly Comparison[]> {
   const program = bundled("portable-server.ts");
-  const rows = await table("the portable server", [
-    embedded("quorate", [...program, REPOSITORY], 18_451, delays, ourNode),
-    embedded("before", [...program, root], 18_431, delays, ourNode),
-  ]);
+  const contenders = started(
+    () => embedded("quorate", [...program, REPOSITORY], 18_451, delays, ourNode),
+    () => embedded("before", [...program, root], 18_431, delays, ourNode),
+  );
+  const rows = await table("the portable server", contenders);
   const [ours, theirs] = [named(rows, "quorate"), named(rows, "before")];
   return [{ what: "the portable server, to the earlier commit", ours, theirs }];
 }
@@ -503,6 +518,7 @@ const comparisons: Comparison[] = [];
 for (const [, measure] of parts) {
   const found: Comparison[] = [];
   for (let start = 0; start < starts; start++) {
+    isSwapped = start % 2 === 1;
     found.push(...(await measure(existsSync(other) ? resolve(other) : scratch).finally(cleanUp)));
   }
   comparisons.push(...[...Map.groupBy(found, ({ what }) => what).values()].map(pooled));
