@@ -7,7 +7,7 @@ const SQLITE = PRINTED_STORES.find(({ path }) => path === "docs/portable.md")?.s
 const UNMARKED = FILE_STORE.replace(/^ +assertWhole\(.*$/m, "");
 
 it.runIf(canJudge).each([
-  ["no fsync of an append", "power cut: lost", FILE_STORE, "await file.datasync();", ""],
+  ["no fsync of an append", "power cut: lost", FILE_STORE, "await datasync(fd);", ""],
   ["no fsync of the directory", "power cut: refused", FILE_STORE, "await syncNamesIn(folder);", ""],
   [
     "a read error as no file",

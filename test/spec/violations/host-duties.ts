@@ -136,7 +136,7 @@ export const HOST_DUTIES: readonly Duty[] = [
       known("does not wait for its store", "an append is not awaited", SIMULATED_PORTABLE),
       edit(
         "makes no fsync in its file store",
-        ["portable/node/file-store.ts", "await file.datasync();", ""],
+        ["portable/node/file-store.ts", "await datasync(fd);", ""],
         ["portable/disk/stores.ci.test.ts", "fileStore"],
       ),
       edit(
