@@ -5,7 +5,7 @@
  *
  *   COMMIT          from 0.10.0 on; it is cloned and built. Or the folder of a built checkout
  *   --peer COMMAND  another library, to compare the embedded writes with
- *   --only PART     one of `PARTS` below; all unless given
+ *   --only PART,PART of `PARTS` below; all unless given
  *   --trip MS       a round trip between two servers, added by a relay; 0 unless given
  *   --fsync MS      each fsync takes so long, on a disk in memory; it needs `cc`. Unless given,
  *                   the disk is real
@@ -21,6 +21,9 @@
  *   --seconds N     of one round; 2 unless given. Where the machine's speed wavers, many rounds of
  *                   0.25 give steadier ratios. wrk rounds it up to whole seconds. It opens its
  *                   connections anew in each round, so the part `service` takes 5 unless given
+ *   --slice MS      for such a machine: the clusters share each round in slices of so many ms, such
+ *                   as 100; see `writes/slices.ts`. Then the mean of all rounds counts. It does not
+ *                   apply to random arrivals, and would shorten the delays of --trip and --fsync
  *   --warm-up N     writes at each load before the rounds; 20,000 unless given. V8 goes on
  *                   compiling for about 15,000 lone writes, which take a third longer until then
  *
@@ -76,13 +79,14 @@ import {
 import { meanTrip } from "./writes/delays.ts";
 import { distantService } from "./writes/distant-service.ts";
 import { watchLargeState } from "./writes/large-state.ts";
+import { canBeSliced, inSlices } from "./writes/slices.ts";
 
 const KEYS = 100_000;
 /** Stands for random arrivals, in the place of a number in flight. */
 const RANDOM = 0;
 const BATCH_SIZES = [16, 64];
 
-/** The medians of a contender's rounds, and the errors of all. */
+/** The medians or means of a contender's rounds, and the errors of all. */
 interface Row extends Omit<Point, "done"> {
   readonly name: string;
   readonly inFlight: number;
@@ -90,7 +94,8 @@ interface Row extends Omit<Point, "done"> {
   readonly cpuMicros: number;
   /** The peak memory of the largest server, from its start on. */
   readonly bytes: number;
-  /** Of each round: writes a second, or with at most one in flight the inverse of the latency. */
+  readonly isSliced: boolean;
+  /** Of each round: writes a second, or for a lone write without slices the inverse of its latency. */
   readonly speeds: readonly number[];
 }
 
@@ -108,6 +113,7 @@ const { positionals, values } = parseArgs({
     rounds: { type: "string", default: "4" },
     starts: { type: "string", default: "1" },
     seconds: { type: "string" },
+    slice: { type: "string", default: "0" },
     "warm-up": { type: "string", default: "20000" },
   },
 });
@@ -121,6 +127,7 @@ const loads = values["in-flight"].split(",").map(Number);
 const theirNode = { NODE_OPTIONS: values.node };
 const ourNode = { NODE_OPTIONS: `${values.node} ${values.ours}` };
 const starts = Number(values.starts);
+const sliceMs = Number(values.slice);
 const warmUpWrites = Number(values["warm-up"]);
 
 /** The name of the earlier tree in the tables. */
@@ -139,28 +146,42 @@ function orderOf(inFlight: number, seconds: number): Order {
   return { inFlight, seconds, keys: KEYS, ...(inFlight === RANDOM && { rate }) };
 }
 
-async function sample(contender: Contender, order: Order): Promise<Row> {
+/** It runs for one of so many `shares` of the time. */
+async function sample(contender: Contender, order: Order, shares = 1): Promise<Row> {
   const { inFlight } = order;
+  const isSliced = shares > 1;
   const used = (): number => contender.pids().reduce((sum, it) => sum + processorMicros(it), 0);
   const before = used();
-  const point = await contender.load(order);
+  const point = await contender.load({ ...order, seconds: order.seconds * shares });
   const { done } = point;
+  const perSecond = point.perSecond * shares;
   const cpuMicros = (used() - before) / done;
   // A round without an answer has no latency, and must not pass for a fast one.
   const stalled = done === 0 && { p50: Infinity, p99: Infinity };
-  const speed = inFlight <= 1 && done > 0 ? 1 / point.p50 : point.perSecond;
+  const speed = inFlight <= 1 && done > 0 && !isSliced ? 1 / point.p50 : perSecond;
   const costs = {
     cpuMicros,
     bytes: Math.max(...contender.pids().map((it) => residentBytes(it, "VmHWM"))),
   };
-  return { ...point, ...stalled, ...costs, name: contender.name, inFlight, speeds: [speed] };
+  const speeds = { perSecond, isSliced, speeds: [speed] };
+  return { ...point, ...stalled, ...costs, ...speeds, name: contender.name, inFlight };
 }
 
-function medianRow(samples: readonly Row[]): Row {
-  const of = (field: "perSecond" | "p50" | "p99" | "cpuMicros"): number =>
-    median(samples.map((it) => it[field]));
+/** In slices, a slow round is slow for all, so none need be left out. */
+function typical({ isSliced }: Row, figures: readonly number[]): number {
+  return isSliced ? figures.reduce((sum, it) => sum + it) / figures.length : median(figures);
+}
+
+const speedOf = (row: Row): number => typical(row, row.speeds);
+
+function typicalRow(samples: readonly Row[]): Row {
+  const first = samples[0] as Row;
+  const of = (field: "perSecond" | "p50" | "p99" | "cpuMicros"): number => {
+    const figures = samples.map((it) => it[field]);
+    return typical(first, figures);
+  };
   return {
-    ...(samples[0] as Row),
+    ...first,
     ...{ perSecond: of("perSecond"), p50: of("p50"), p99: of("p99"), cpuMicros: of("cpuMicros") },
     bytes: Math.max(...samples.map(({ bytes }) => bytes)),
     speeds: samples.flatMap(({ speeds }) => speeds),
@@ -202,20 +223,27 @@ async function table(
   roundSeconds = seconds,
 ): Promise<readonly Row[]> {
   for (const inFlight of counts.toReversed()) await warmUp(contenders, inFlight);
+  const isSliced = sliceMs > 0 && !counts.includes(RANDOM) && canBeSliced(contenders);
+  const shares = isSliced ? contenders.length : 1;
   const rows: Row[] = [];
   for (const inFlight of counts) {
     const order = orderOf(inFlight, roundSeconds);
-    const all = contenders.map((contender) => ({ contender, samples: [] as Row[] }));
+    const samples = new Map(contenders.map((contender) => [contender, [] as Row[]]));
+    const take = async (it: Contender) => samples.get(it)?.push(await sample(it, order, shares));
     for (let round = 0; round < rounds; round++) {
       // Each follows both of its neighbours, whose work may linger.
-      const turns = round % 2 === 0 ? all : all.toReversed();
-      for (const { contender, samples } of turns) samples.push(await sample(contender, order));
+      const turns = round % 2 === 0 ? contenders : contenders.toReversed();
+      if (isSliced) await inSlices(turns, sliceMs, take);
+      else for (const contender of turns) await take(contender);
     }
-    rows.push(...all.map(({ samples }) => medianRow(samples)));
+    rows.push(...samples.values().map(typicalRow));
   }
   const head = ["", "in flight", "a second", "p50 ms", "p99 ms", "CPU us", "peak MiB", "errors"];
   const lines = tableLines([head, ...rows.map(cellsOf)], { words: 1, isIndented: true });
-  console.log([`${title}; rounds of ${roundSeconds} s`, ...lines].join("\n"));
+  const method = isSliced
+    ? `means of ${rounds} rounds of ${roundSeconds} s, in slices; latencies include the stops`
+    : `medians of ${rounds} rounds of ${roundSeconds} s`;
+  console.log([`${title}; ${method}`, ...lines].join("\n"));
   return rows;
 }
 
@@ -241,19 +269,18 @@ function againstOther(what: string, rows: readonly Row[]): Comparison {
 function pooled(ofStarts: readonly Comparison[]): Comparison {
   const rowsOf = (side: "ours" | "theirs"): readonly Row[] => {
     const rows = ofStarts.flatMap((it) => it[side]);
-    return [...Map.groupBy(rows, (it) => `${it.name} ${it.inFlight}`).values()].map(medianRow);
+    return [...Map.groupBy(rows, (it) => `${it.name} ${it.inFlight}`).values()].map(typicalRow);
   };
   return { ...(ofStarts[0] as Comparison), ours: rowsOf("ours"), theirs: rowsOf("theirs") };
 }
 
-/** With one write in flight it compares median latencies, so that more is better there too. */
 function ratioRows({ what, ours, theirs }: Comparison): string[][] {
   return ours.flatMap((row) => {
     const { inFlight } = row;
     const others = theirs.filter((it) => it.inFlight === inFlight);
     if (others.length === 0) return [];
-    const best = others.reduce((a, b) => (median(b.speeds) > median(a.speeds) ? b : a));
-    const ratio = median(row.speeds) / median(best.speeds);
+    const best = others.reduce((a, b) => (speedOf(b) > speedOf(a) ? b : a));
+    const ratio = speedOf(row) / speedOf(best);
     const ofRounds = row.speeds.map((speed, round) => speed / (best.speeds[round] as number));
     const spread = `${Math.min(...ofRounds).toFixed(2)} to ${Math.max(...ofRounds).toFixed(2)}`;
     const hasErrors = [row, ...others].some((it) => it.errors > 0 || it.p50 === Infinity);
@@ -276,11 +303,11 @@ function serverOf(root: string, load: string): readonly string[] {
 }
 
 /** This tree and the earlier one. */
-function both(root: string, load: string, variables = {}, port = 18_431): readonly Embedded[] {
+function both(root: string, load: string, variables = {}): readonly Embedded[] {
   const [ours, theirs] = [serverOf(REPOSITORY, load), serverOf(root, load)];
   return started(
-    () => embedded("quorate", ours, port, delays, { ...variables, ...ourNode }),
-    () => embedded(EARLIER, theirs, port + 10, delays, { ...variables, ...theirNode }),
+    () => embedded("quorate", ours, 18_431, delays, { ...variables, ...ourNode }),
+    () => embedded(EARLIER, theirs, 18_441, delays, { ...variables, ...theirNode }),
   );
 }
 
@@ -337,19 +364,16 @@ async function measureRecommended(root: string): Promise<readonly Comparison[]> 
 }
 
 async function measureSizes(root: string): Promise<readonly Comparison[]> {
-  const large = (kind: string, clusters: readonly Embedded[]): readonly Contender[] =>
-    clusters.map(({ name, pids, load }) => ({
-      name: `${name}, ${kind}`,
-      pids,
-      load: (run) => load({ ...run, bytes: 65_536 }),
+  const large = async (what: string, clusters: readonly Contender[]) => {
+    const contenders = clusters.map((it) => ({
+      ...it,
+      load: (run: Order) => it.load({ ...run, bytes: 65_536 }),
     }));
-  const contenders = [
-    ...large("text", both(root, "writes")),
-    ...large("bytes", [...both(root, "bytes", {}, 18_461), ...peers()]),
-  ];
-  const rows = await table("embedded: commands of 64 KB", contenders, [32]);
-  const of = (kind: string): readonly Row[] => rows.filter(({ name }) => name.endsWith(kind));
-  return ["text", "bytes"].flatMap((kind) => againstAll(`64 KB of ${kind}`, of(kind)));
+    return againstAll(what, await table(`embedded: commands with ${what}`, contenders, [32]));
+  };
+  const ofText = await large("64 KB of text", both(root, "writes"));
+  await cleanUp();
+  return [...ofText, ...(await large("64 KB of bytes", [...both(root, "bytes"), ...peers()]))];
 }
 
 /** Only of this tree: two such clusters would need gigabytes, and stall each other. */
@@ -487,22 +511,24 @@ const PARTS = {
   reads: measureReads,
   service: measureService,
 };
-const parts = Object.entries(PARTS).filter(([name]) => name === (values.only ?? name));
+const chosen = values.only?.split(",") ?? Object.keys(PARTS);
+const parts = Object.entries(PARTS).filter(([name]) => chosen.includes(name));
 const isCount = (it: number): boolean => Number.isInteger(it) && it > 0;
 if (
   positionals.length !== 1 ||
-  parts.length === 0 ||
+  parts.length !== chosen.length ||
   ![rounds, starts, Math.ceil(seconds), warmUpWrites, rate, ...loads].every(isCount) ||
-  !Object.values(delays).every((it) => Number.isFinite(it) && it >= 0)
+  ![...Object.values(delays), sliceMs].every((it) => Number.isFinite(it) && it >= 0) ||
+  (sliceMs > 0 && delays.trip + delays.fsync > 0)
 ) {
   const flags =
     `[--peer COMMAND] [--only ${Object.keys(PARTS).join("|")}] [--trip MS] [--fsync MS] ` +
     "[--node=FLAGS] [--ours=FLAGS] [--in-flight N,N] " +
-    "[--rate N] [--rounds N] [--starts N] [--seconds N] [--warm-up N]";
+    "[--rate N] [--rounds N] [--starts N] [--seconds N] [--slice MS] [--warm-up N]";
   console.error(`usage: npm run bench -- writes COMMIT|FOLDER ${flags}`);
   process.exit(2);
 }
-if ((values.only ?? "service") === "service" && !isInstalled("wrk")) {
+if (chosen.includes("service") && !isInstalled("wrk")) {
   console.error("wrk is not installed (Debian: wrk)");
   process.exit(2);
 }
@@ -512,7 +538,7 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) {
   process.once(signal, () => void cleanUp().then(() => process.exit(130)));
 }
 const machine = `${cpus().length} x ${cpus()[0]?.model}, load average ${loadavg()[0]?.toFixed(1)}`;
-console.log(`Node ${process.version}, ${machine}; medians of ${rounds} rounds`);
+console.log(`Node ${process.version}, ${machine}`);
 if (!existsSync(other)) cloneAndBuild(other, scratch, "ignore");
 const comparisons: Comparison[] = [];
 for (const [, measure] of parts) {
@@ -525,7 +551,7 @@ for (const [, measure] of parts) {
 }
 if (delays.trip > 0) console.log(`the relays added ${meanTrip().toFixed(2)} ms to a round trip`);
 console.log(
-  "ratios of writes a second; with 1 in flight or at random, their median latency by ours",
+  "ratios of writes a second; for lone writes without slices, their median latency by ours",
 );
 const ratios = [["", "in flight", "ratio", "its rounds", ""], ...comparisons.flatMap(ratioRows)];
 console.log(tableLines(ratios, { words: 1, isIndented: true }).join("\n"));

@@ -34,6 +34,8 @@ export interface Contender {
   readonly name: string;
   /** The processes of its three servers. */
   readonly pids: () => readonly number[];
+  /** The process of its client, if that outlasts a round. */
+  readonly clientPid?: number;
   /** Counts writes, not requests. */
   readonly load: (run: Order) => Promise<Point>;
 }
@@ -178,13 +180,18 @@ async function postBatch(url: string, agent: Agent, keys: readonly number[]): Pr
 }
 
 /** Starts the `quorate/client` of the checkout `root`. */
-export function clientOf(root: string, endpoints: readonly string[]): Contender["load"] {
+export function clientOf(
+  root: string,
+  endpoints: readonly string[],
+): Required<Pick<Contender, "clientPid" | "load">> {
   const words = [join(import.meta.dirname, "client.ts"), root, ...endpoints];
-  return obeying(`the client of ${root}`, process.execPath, words, process.env).ask;
+  const { pid, ask } = obeying(`the client of ${root}`, process.execPath, words, process.env);
+  return { clientPid: pid, load: ask };
 }
 
 /** Puts through that client, with a session for each one in flight. */
 export function clientPuts(name: string, system: System, root: string): Contender {
-  const load = clientOf(root, system.urls);
-  return atLeader(name, system, (_, run) => load({ ...run, sessionForEach: true }));
+  const { clientPid, load } = clientOf(root, system.urls);
+  const contender = atLeader(name, system, (_, run) => load({ ...run, sessionForEach: true }));
+  return { ...contender, clientPid };
 }

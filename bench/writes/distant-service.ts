@@ -35,5 +35,5 @@ export async function distantService(
   for (const url of endpoints) {
     await until(`${url} ready`, 100, async () => (await ask(url, READY))?.status === 200 || null);
   }
-  return { name, pids: () => pids, load: clientOf(root, endpoints) };
+  return { name, pids: () => pids, ...clientOf(root, endpoints) };
 }
