@@ -52,16 +52,8 @@ import { parseArgs } from "node:util";
 import { buildSync } from "esbuild";
 import { tableLines } from "../cli/common/table.ts";
 import { cloneAndBuild, REPOSITORY } from "../test/compatibility/clone.ts";
-import { median } from "./measure.ts";
 import { startEtcd } from "./shell/etcd.ts";
-import type { Point } from "./shell/load.ts";
-import {
-  cleanUp,
-  isInstalled,
-  makeTempDirectory,
-  processorMicros,
-  residentBytes,
-} from "./shell/process.ts";
+import { cleanUp, isInstalled, makeTempDirectory } from "./shell/process.ts";
 import { startQuorate } from "./shell/quorate.ts";
 import { ready, type System } from "./shell/system.ts";
 import {
@@ -79,25 +71,14 @@ import {
 import { meanTrip } from "./writes/delays.ts";
 import { distantService } from "./writes/distant-service.ts";
 import { watchLargeState } from "./writes/large-state.ts";
+import { type Comparison, named, pooled, ratioRows } from "./writes/ratios.ts";
+import { cellsOf, type Row, sample, typicalRow } from "./writes/rows.ts";
 import { canBeSliced, inSlices } from "./writes/slices.ts";
 
 const KEYS = 100_000;
 /** Stands for random arrivals, in the place of a number in flight. */
 const RANDOM = 0;
 const BATCH_SIZES = [16, 64];
-
-/** The medians or means of a contender's rounds, and the errors of all. */
-interface Row extends Omit<Point, "done"> {
-  readonly name: string;
-  readonly inFlight: number;
-  /** Processor time of the three servers together, for one write. */
-  readonly cpuMicros: number;
-  /** The peak memory of the largest server, from its start on. */
-  readonly bytes: number;
-  readonly isSliced: boolean;
-  /** Of each round: writes a second, or for a lone write without slices the inverse of its latency. */
-  readonly speeds: readonly number[];
-}
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
@@ -144,57 +125,6 @@ function started<T>(...starters: readonly (() => T)[]): readonly T[] {
 
 function orderOf(inFlight: number, seconds: number): Order {
   return { inFlight, seconds, keys: KEYS, ...(inFlight === RANDOM && { rate }) };
-}
-
-/** It runs for one of so many `shares` of the time. */
-async function sample(contender: Contender, order: Order, shares = 1): Promise<Row> {
-  const { inFlight } = order;
-  const isSliced = shares > 1;
-  const used = (): number => contender.pids().reduce((sum, it) => sum + processorMicros(it), 0);
-  const before = used();
-  const point = await contender.load({ ...order, seconds: order.seconds * shares });
-  const { done } = point;
-  const perSecond = point.perSecond * shares;
-  const cpuMicros = (used() - before) / done;
-  // A round without an answer has no latency, and must not pass for a fast one.
-  const stalled = done === 0 && { p50: Infinity, p99: Infinity };
-  const speed = inFlight <= 1 && done > 0 && !isSliced ? 1 / point.p50 : perSecond;
-  const costs = {
-    cpuMicros,
-    bytes: Math.max(...contender.pids().map((it) => residentBytes(it, "VmHWM"))),
-  };
-  const speeds = { perSecond, isSliced, speeds: [speed] };
-  return { ...point, ...stalled, ...costs, ...speeds, name: contender.name, inFlight };
-}
-
-/** In slices, a slow round is slow for all, so none need be left out. */
-function typical({ isSliced }: Row, figures: readonly number[]): number {
-  return isSliced ? figures.reduce((sum, it) => sum + it) / figures.length : median(figures);
-}
-
-const speedOf = (row: Row): number => typical(row, row.speeds);
-
-function typicalRow(samples: readonly Row[]): Row {
-  const first = samples[0] as Row;
-  const of = (field: "perSecond" | "p50" | "p99" | "cpuMicros"): number => {
-    const figures = samples.map((it) => it[field]);
-    return typical(first, figures);
-  };
-  return {
-    ...first,
-    ...{ perSecond: of("perSecond"), p50: of("p50"), p99: of("p99"), cpuMicros: of("cpuMicros") },
-    bytes: Math.max(...samples.map(({ bytes }) => bytes)),
-    speeds: samples.flatMap(({ speeds }) => speeds),
-    errors: samples.reduce((sum, { errors }) => sum + errors, 0),
-  };
-}
-
-const whole = (it: number): string => Math.round(it).toLocaleString("en-US");
-
-function cellsOf({ name, inFlight, perSecond, p50, p99, cpuMicros, bytes, errors }: Row): string[] {
-  const latencies = [p50, p99].map((it) => (it / 1000).toFixed(2));
-  const costs = [cpuMicros, bytes / 2 ** 20].map(whole);
-  return [name, `${inFlight || "random"}`, whole(perSecond), ...latencies, ...costs, `${errors}`];
 }
 
 /**
@@ -247,47 +177,12 @@ async function table(
   return rows;
 }
 
-/** Our rows, and those to compare with. Each of ours is compared with their best. */
-interface Comparison {
-  readonly what: string;
-  readonly ours: readonly Row[];
-  readonly theirs: readonly Row[];
-}
-
-const named = (rows: readonly Row[], prefix: string): readonly Row[] =>
-  rows.filter(({ name }) => name.startsWith(prefix));
-
 function againstOther(what: string, rows: readonly Row[]): Comparison {
   return {
     what: `${what}, to ${EARLIER}`,
     ours: named(rows, "quorate"),
     theirs: named(rows, EARLIER),
   };
-}
-
-/** One comparison for each of several starts, as a single one over all their rounds. */
-function pooled(ofStarts: readonly Comparison[]): Comparison {
-  const rowsOf = (side: "ours" | "theirs"): readonly Row[] => {
-    const rows = ofStarts.flatMap((it) => it[side]);
-    return [...Map.groupBy(rows, (it) => `${it.name} ${it.inFlight}`).values()].map(typicalRow);
-  };
-  return { ...(ofStarts[0] as Comparison), ours: rowsOf("ours"), theirs: rowsOf("theirs") };
-}
-
-function ratioRows({ what, ours, theirs }: Comparison): string[][] {
-  return ours.flatMap((row) => {
-    const { inFlight } = row;
-    const others = theirs.filter((it) => it.inFlight === inFlight);
-    if (others.length === 0) return [];
-    const best = others.reduce((a, b) => (speedOf(b) > speedOf(a) ? b : a));
-    const ratio = speedOf(row) / speedOf(best);
-    const ofRounds = row.speeds.map((speed, round) => speed / (best.speeds[round] as number));
-    const spread = `${Math.min(...ofRounds).toFixed(2)} to ${Math.max(...ofRounds).toFixed(2)}`;
-    const hasErrors = [row, ...others].some((it) => it.errors > 0 || it.p50 === Infinity);
-    // Rounded down, so that no miss looks like a tie.
-    const shown = (Math.floor(ratio * 100) / 100).toFixed(2);
-    return [[what, `${inFlight || "random"}`, shown, spread, hasErrors ? "errors" : ""]];
-  });
 }
 
 /** The command that runs a program as JavaScript, because Node's type stripper takes memory. */
