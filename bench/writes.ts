@@ -5,7 +5,7 @@
  *
  *   COMMIT          from 0.10.0 on; it is cloned and built. Or the folder of a built checkout
  *   --peer COMMAND  another library, to compare the embedded writes with
- *   --only PART,PART of `PARTS` below; all unless given
+ *   --only PART     one of `PARTS` below, or several with commas; all unless given
  *   --trip MS       a round trip between two servers, added by a relay; 0 unless given
  *   --fsync MS      each fsync takes so long, on a disk in memory; it needs `cc`. Unless given,
  *                   the disk is real
@@ -21,9 +21,9 @@
  *   --seconds N     of one round; 2 unless given. Where the machine's speed wavers, many rounds of
  *                   0.25 give steadier ratios. wrk rounds it up to whole seconds. It opens its
  *                   connections anew in each round, so the part `service` takes 5 unless given
- *   --slice MS      for such a machine: the clusters share each round in slices of so many ms, such
- *                   as 100; see `writes/slices.ts`. Then the mean of all rounds counts. It does not
- *                   apply to random arrivals, and would shorten the delays of --trip and --fsync
+ *   --slice MS      for such a machine: the clusters share each round in slices of at most 100 ms,
+ *                   as `writes/slices.ts` explains. Then the mean of all rounds counts. It cannot
+ *                   go with --trip or --fsync, and leaves out random arrivals and tables with etcd
  *   --warm-up N     writes at each load before the rounds; 20,000 unless given. V8 goes on
  *                   compiling for about 15,000 lone writes, which take a third longer until then
  *
@@ -73,7 +73,7 @@ import { distantService } from "./writes/distant-service.ts";
 import { watchLargeState } from "./writes/large-state.ts";
 import { type Comparison, named, pooled, ratioRows } from "./writes/ratios.ts";
 import { cellsOf, type Row, sample, typicalRow } from "./writes/rows.ts";
-import { canBeSliced, inSlices } from "./writes/slices.ts";
+import { canBeSliced, inSlices, MAX_SLICE_MS } from "./writes/slices.ts";
 
 const KEYS = 100_000;
 /** Stands for random arrivals, in the place of a number in flight. */
@@ -414,6 +414,7 @@ if (
   parts.length !== chosen.length ||
   ![rounds, starts, Math.ceil(seconds), warmUpWrites, rate, ...loads].every(isCount) ||
   ![...Object.values(delays), sliceMs].every((it) => Number.isFinite(it) && it >= 0) ||
+  sliceMs > MAX_SLICE_MS ||
   (sliceMs > 0 && delays.trip + delays.fsync > 0)
 ) {
   const flags =
@@ -448,5 +449,8 @@ if (delays.trip > 0) console.log(`the relays added ${meanTrip().toFixed(2)} ms t
 console.log(
   "ratios of writes a second; for lone writes without slices, their median latency by ours",
 );
-const ratios = [["", "in flight", "ratio", "its rounds", ""], ...comparisons.flatMap(ratioRows)];
+const ratios = [
+  ["", "in flight", "ratio", "its rounds", "sliced", ""],
+  ...comparisons.flatMap(ratioRows),
+];
 console.log(tableLines(ratios, { words: 1, isIndented: true }).join("\n"));

@@ -19,6 +19,9 @@ export interface Template {
  */
 export const KEY_DIGITS = 12;
 
+export const keyText = (key: number): string => String(key).padStart(KEY_DIGITS, "0");
+export const anyKey = (keys: number): number => Math.floor(Math.random() * keys);
+
 /** The value that every put writes: 256 bytes. */
 export const VALUE = "v".repeat(256);
 
@@ -43,7 +46,7 @@ export async function ask(
   template: Template,
   key = 0,
 ): Promise<{ readonly status: number; readonly body: unknown } | null> {
-  const text = String(key).padStart(KEY_DIGITS, "0");
+  const text = keyText(key);
   try {
     const response = await fetch(`${url}${template.path.replace("KEY", text)}`, {
       method: template.method,

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 import type { Point } from "../shell/load.ts";
-import { KEY_DIGITS, VALUE } from "../shell/system.ts";
+import { anyKey, keyText, VALUE } from "../shell/system.ts";
 import { closedLoop } from "./closed-loop.ts";
 import type { Order } from "./contenders.ts";
 
@@ -19,10 +19,9 @@ const byDefault = makePromiseClient({ endpoints });
 
 async function answerTo(order: Order): Promise<Point> {
   const { inFlight, keys, sessionForEach } = order;
-  const anyKey = (): string => `${Math.floor(Math.random() * keys)}`;
-  if (!sessionForEach) return closedLoop(order, () => byDefault.put(anyKey(), VALUE));
+  if (!sessionForEach) return closedLoop(order, () => byDefault.put(`${anyKey(keys)}`, VALUE));
   const client = makePromiseClient({ endpoints, maxSessions: inFlight });
-  const put = () => client.put(anyKey().padStart(KEY_DIGITS, "0"), VALUE);
+  const put = () => client.put(keyText(anyKey(keys)), VALUE);
   // It finds the leader, and opens its sessions and connections.
   await put();
   await Promise.all(Array.from({ length: inFlight }, put));

@@ -8,7 +8,7 @@ import { txnCall } from "../shell/etcd.ts";
 import { runGrpcLoad } from "../shell/grpc.ts";
 import { type Point, type Run, runLoad } from "../shell/load.ts";
 import { giveUp, start } from "../shell/process.ts";
-import { KEY_DIGITS, leaderOf, type System, until, VALUE } from "../shell/system.ts";
+import { anyKey, keyText, leaderOf, type System, until, VALUE } from "../shell/system.ts";
 import { closedLoop } from "./closed-loop.ts";
 import { type Delays, diskOf, slowLinks } from "./delays.ts";
 
@@ -121,9 +121,6 @@ function atLeader(
     load: async (run) => load(system.urls[await leaderOf(system)] as string, run),
   };
 }
-
-const keyText = (key: number): string => String(key).padStart(KEY_DIGITS, "0");
-const anyKey = (keys: number): number => Math.floor(Math.random() * keys);
 
 /** A request for each put, without sessions. etcd's requests share `connections`. */
 export function singlePuts(

@@ -32,6 +32,7 @@ export function ratioRows({ what, ours, theirs }: Comparison): string[][] {
     const hasErrors = [row, ...others].some((it) => it.errors > 0 || it.p50 === Infinity);
     // Rounded down, so that no miss looks like a tie.
     const shown = (Math.floor(ratio * 100) / 100).toFixed(2);
-    return [[what, `${inFlight || "random"}`, shown, spread, hasErrors ? "errors" : ""]];
+    const notes = [row.isSliced ? "yes" : "no", hasErrors ? "errors" : ""];
+    return [[what, `${inFlight || "random"}`, shown, spread, ...notes]];
   });
 }

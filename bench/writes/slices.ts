@@ -1,15 +1,19 @@
 /**
  * The speed of a shared machine can halve from one second to the next. In slices, all clusters have
  * their round at once, but only one runs at a time and the others are stopped. So they meet the
- * same speeds, and none does its snapshots in the time of another.
+ * same speeds, and none computes in the time of another.
  *
- * The clocks go on. So latencies include the stops, and timers take a larger share of the work.
+ * The clocks and the disk go on. So latencies include the stops, and a wait that is longer than a
+ * slice counts only in part. To compare waits, measure without slices.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Contender } from "./contenders.ts";
 
 /** When a load ends, its clients leave. For so long, the service then refuses requests that wait. */
 const SHEDDING_MS = 2000;
+
+/** Longer stops would cause elections. */
+export const MAX_SLICE_MS = 100;
 
 /** Two ways to write to one cluster cannot be stopped one at a time. */
 export function canBeSliced(contenders: readonly Contender[]): boolean {

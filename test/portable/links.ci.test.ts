@@ -19,6 +19,16 @@ it("a `send` that throws only loses its message", async () => {
   }
 });
 
+it("so does a `send` that rejects", async () => {
+  const cluster = new Cluster(list, { maxTextBytes: 300 });
+  const leader = await cluster.found();
+  let rejections = 0;
+  const send = () => Promise.reject(new Error(`rejection ${++rejections}`));
+  const mute = await cluster.restart(cluster.follower().id, { send });
+  await cluster.load(leader, 10, 1);
+  expect([rejections > 0, mute.status().trouble]).toEqual([true, undefined]);
+});
+
 it.each<[string, object]>([
   ["it is from the cluster test", { cluster: "other" }],
   ["only one side has sessions", { machine: withSessions(list, { maxSessions: 1 }) }],

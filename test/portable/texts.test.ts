@@ -24,10 +24,10 @@ it.each([
   ["a TextEncoder", TextEncoder],
   ["one without encodeInto", class {}],
   ["none", undefined],
-])("a runtime with %s gets the same checksums, and reads its texts", async (_, encoder) => {
-  vi.resetModules();
+])("a runtime with %s gets the same checksums, and reads its texts", async (name, encoder) => {
   vi.stubGlobal("TextEncoder", encoder);
-  const { decode, encode, pieceOf } = await import("../../portable/texts.ts");
+  // The query makes Node load the module anew.
+  const { decode, encode, pieceOf } = await import(`../../portable/texts.ts?${name}`);
   const limit = fc.constantFrom(100, 3122, 60_000);
   const property = fc.property(text, limit, fc.nat(), (value, maxBytes, seed) => {
     const { texts, checksum } = encode([value], maxBytes, seed);

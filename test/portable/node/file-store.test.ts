@@ -146,6 +146,17 @@ it("a write fails once the file is deleted", async () => {
   await expect(store.append(["second"])).rejects.toThrow("was deleted");
 });
 
+it("an append fails if the file is deleted just before its line is written", async () => {
+  const { store, file } = await opened();
+  await store.replace(["first"]);
+  vi.spyOn(fs, "writeFileSync").mockImplementationOnce((fd, text) => {
+    fs.rmSync(file);
+    fs.writeSync(fd as number, text as string);
+  });
+  exportMocks();
+  await expect(store.append(["second"])).rejects.toThrow("was deleted");
+});
+
 it("no write goes to a new directory that has the name of a moved one", async () => {
   const { store, folder } = await opened(join(newFolder(), "data"));
   await store.replace(["first"]);
