@@ -117,7 +117,7 @@ const EARLIER = existsSync(other) ? `./${basename(resolve(other))}` : other;
 /** Whether the earlier tree starts and warms up before this one. The order can favour either. */
 let isSwapped = false;
 
-/** Starts each, and returns them in the given order. */
+/** Calls the `starters`, backwards if `isSwapped`. Their results keep the given order. */
 function started<T>(...starters: readonly (() => T)[]): readonly T[] {
   const inOrder = <U>(all: readonly U[]): readonly U[] => (isSwapped ? all.toReversed() : all);
   return inOrder(inOrder(starters).map((start) => start()));
@@ -322,7 +322,11 @@ async function measureService(root: string): Promise<readonly Comparison[]> {
   ]);
   const measure = (title: string, contenders: readonly Contender[], counts = loads) =>
     table(`service: ${title}`, contenders, counts, serviceSeconds);
-  const overHttp = [singlePuts("quorate", today, place), singlePuts(EARLIER, earlier, place)];
+  // In slices both loads begin at once, so each needs its own folder for wrk's script.
+  const overHttp = [
+    singlePuts("quorate", today, makeTempDirectory()),
+    singlePuts(EARLIER, earlier, makeTempDirectory()),
+  ];
   const single = await measure("a request for each put", [
     ...overHttp,
     ...etcdWith.map(({ name, system, connections }) =>
@@ -333,7 +337,10 @@ async function measureService(root: string): Promise<readonly Comparison[]> {
     "a new connection for each put",
     overHttp.map(withoutKeepAlive),
   );
-  const clients = [clientPuts("quorate", today, REPOSITORY), clientPuts(EARLIER, earlier, root)];
+  const clients = started(
+    () => clientPuts("quorate", today, REPOSITORY),
+    () => clientPuts(EARLIER, earlier, root),
+  );
   const client = await measure("quorate/client, with sessions", clients);
   const batched = await measure(
     "batched puts, for etcd as a Txn; latency of a batch",
