@@ -17,7 +17,7 @@ export interface Row extends Omit<Point, "done"> {
   readonly speeds: readonly number[];
 }
 
-/** It runs for one of so many `shares` of the time. */
+/** Measures one round. In slices, `shares` is the number of clusters that share the time. */
 export async function sample(contender: Contender, order: Order, shares = 1): Promise<Row> {
   const { inFlight } = order;
   const isSliced = shares > 1;

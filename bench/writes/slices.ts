@@ -26,7 +26,7 @@ function signal({ pids, clientPid }: Contender, name: "SIGSTOP" | "SIGCONT"): vo
     try {
       process.kill(pid, name);
     } catch {
-      // It has ended, which ends the run. The others must still hear of that.
+      // This process has ended. The others must still get their signal.
     }
   }
 }
